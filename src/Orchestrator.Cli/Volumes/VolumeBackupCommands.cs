@@ -77,10 +77,11 @@ internal static class VolumeBackupCommands
         var to = Flag.Text("--to", "VOLUME", "write the files into this volume instead");
         var node = Flag.Text("--node", "NODE", "target node, if the volume is new or its node is lost");
         var stop = Flag.Switch("--stop", "stop the replicas that use the volume meanwhile");
-        var alone = Flag.Switch("--alone", "leave out the other volumes that were saved at the same moment");
+        var together = Flag.Switch("--together", "also restore the volumes that were saved at the same moment");
+        var alone = Flag.Switch("--alone", "restore only this volume, as without --together");
         var command = new Command("restore", "Replace the files of a volume with a backup")
         {
-            volume, backup, to, node, stop, alone,
+            volume, backup, to, node, stop, together, alone,
         };
         return shell.On(command, async (session, parse, cancellation) =>
         {
@@ -88,7 +89,7 @@ internal static class VolumeBackupCommands
             {
                 Schedule = NameOf(parse.GetRequiredValue(volume)), Backup = parse.GetValue(backup) ?? "",
                 To = parse.GetValue(to) ?? "", Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop),
-                Alone = parse.GetValue(alone),
+                Together = parse.GetValue(together), Alone = parse.GetValue(alone) || !parse.GetValue(together),
             };
             using var call = session.Api.RestoreVolumeBackup(request, cancellationToken: cancellation);
             await new TransferView(session, parse.GetValue(to) ?? request.Schedule.Volume)

@@ -37,10 +37,7 @@ internal sealed class StoredVolumeBackups(
     {
         var schedule = await FindAsync(request.Schedule, cancellation);
         using var search = Search(cancellation);
-        var parts = request.Alone || request.To.Length > 0
-            ? [await search.FindAloneAsync(schedule, request.Backup, cancellation)]
-            : await search.FindTogetherAsync(schedule, request.Backup, cancellation);
-        RefuseShared(schedule, parts.Skip(1));
+        var parts = await search.FindForAsync(request, schedule, cancellation);
         // An external volume can connect a service with the volumes of another stack. Paths belong to the cluster.
         foreach (var other in parts.Skip(1))
             caller.Need(Right.Own, DataPaths.IsPath(other.Schedule.Volume) ? ""
@@ -88,15 +85,6 @@ internal sealed class StoredVolumeBackups(
         return VolumeScheduling.Find(store.State, name?.Volume ?? "", name?.Node ?? "");
     }
 
-    // A person who restores the settings of one program rarely means the media disk of all others.
-    private void RefuseShared(VolumeSchedule schedule, IEnumerable<StoredPart> others)
-    {
-        if (new SavedData(store.State).FindShared(schedule, others.Select(part => part.Schedule)) is { } shared)
-            throw Refusals.Precondition(
-                $"{schedule.Volume} was saved together with {shared.Volume.Name}, in which other services write; add "
-                + $"--alone to restore only {schedule.Volume}, or run `orc cluster restore STACK --replace` for all");
-    }
-
     private RestorePlace PlaceOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) => request.To.Length > 0
         ? RestorePlace.Of(store.State, request.To, "", request.Node)
         : RestorePlace.Of(store.State, schedule.Volume, schedule.Node, request.Node);
@@ -111,7 +99,7 @@ internal sealed class StoredVolumeBackups(
 
     private static string DescribeOthers(IEnumerable<StoredPart> parts) =>
         string.Join(", ", parts.Skip(1).Select(part => part.Schedule.Volume)) is { Length: > 0 } others
-            ? $"; the restore also replaces the files of {others}, unless you add --alone" : "";
+            ? $"; the restore also replaces the files of {others}" : "";
 
     private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
     {

@@ -55,13 +55,6 @@ public sealed class SavedData
         : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
             && other is not ({ Schedule.OfCluster: true } or { Schedule: null, Exemption: not BackupGap.None }));
 
-    /// <summary>Returns a path or a volume of another stack that has a writer which the schedule's own data lacks.
-    /// </summary>
-    public DataCopy? FindShared(VolumeSchedule schedule, IEnumerable<VolumeSchedule> others) =>
-        Find(schedule) is not { } data ? null : others.Select(Find).OfType<DataCopy>()
-            .Where(other => DataPaths.IsPath(other.Volume.Name) || other.Volume.Stack != data.Volume.Stack)
-            .FirstOrDefault(other => other.Writers.Except(data.Writers).Any());
-
     /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
     public bool Rests(VolumeSchedule schedule)
     {

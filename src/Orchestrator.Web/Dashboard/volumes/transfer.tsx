@@ -11,7 +11,7 @@ import { toFlags } from "../ui/words";
 
 type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume"}`;
 type Report = (progress: string) => void;
-type Target = { to: string; node: string; stop: boolean; alone?: boolean };
+type Target = { to: string; node: string; stop: boolean; together?: boolean };
 
 /** Runs a long call to its end. The server gives it up when the connection ends, so the tab must stay open. */
 export async function transfer<M extends Transfer>(
@@ -72,7 +72,7 @@ export function Overwrite({ label, title, volume, node, from, words, hasCompanio
     to: values.to?.trim() ?? "",
     node: values.node ?? node,
     stop: !!values.stop,
-    ...(values.alone ? { alone: true } : {}),
+    ...(values.together ? { together: true } : {}),
   });
   const nameOf = (values: Values) => read(values).to || volume;
   const ready = listMachines();
@@ -101,7 +101,7 @@ export function Overwrite({ label, title, volume, node, from, words, hasCompanio
             was written since then.
           </p>
           <CheckField label="Stop the replicas that use the volume meanwhile" name="stop" isSet />
-          {hasCompanions && <CheckField label="Leave out the volumes that were saved with it" name="alone" />}
+          {hasCompanions && <CheckField label="Also restore the volumes that were saved with it" name="together" />}
           {isOneLost && machine}
           <MoreFields>
             <TextField label="Write into another volume" name="to" />

@@ -20,26 +20,6 @@ public sealed class SharedDiskTests
         Assert.Equal(["/mnt/disk/photos@a"], _media.Schedules);
     }
 
-    [Theory, InlineData(false, "/mnt/disk"), InlineData(true, null)]
-    public void A_restore_must_not_take_along_a_path_that_another_service_writes(bool onlyReads, string? shared)
-    {
-        var films = Specs.Service("films").Mount("config").Bind("/mnt/disk");
-        _media.Apply("shop", films, Specs.Service("dav").Bind("/mnt/disk", onlyReads));
-        var group = _media.Saved.GroupOf(_media.Data("shop_config").Schedule!);
-
-        Assert.Equal(shared, _media.Saved.FindShared(group[0], group[1..])?.Name);
-    }
-
-    [Fact]
-    public void A_restore_must_not_take_along_the_volume_of_another_stack()
-    {
-        ShareWithSftp();
-
-        var group = _media.Saved.GroupOf(_media.Data("shop_up").Schedule!);
-
-        Assert.Equal("blog_up", _media.Saved.FindShared(group[0], group[1..])?.Name);
-    }
-
     [Fact]
     public void A_move_tells_of_a_service_that_cannot_follow()
     {
