@@ -35,7 +35,7 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         if (verdict.State == VerdictState.StillWorking)
             verdict = await JudgeAsync(0, stop);
         log.Add(PrivateText.Hide(string.Join('\n', verdict.Services)));
-        if (verdict.State == VerdictState.Up || verdict.Planned)
+        if (verdict.State == VerdictState.Up)
             return Succeed();
         // A rollback would overrule the person who has paused the rollout.
         return verdict.State == VerdictState.WaitsForPerson ? Failure(verdict.Message)

@@ -14,9 +14,11 @@ public sealed record Verdict(VerdictState State, string Message, IReadOnlyList<S
     public bool IsPlanned =>
         State == VerdictState.WaitsForPerson && Causes.All(cause => cause.Outcome == Outcome.AwaitsCommand);
 
+    /// <summary>Pipelines check for the state "up" before they promote a canary, so a planned wait has that state.
+    /// </summary>
     public StackVerdict ToMessage() => new()
     {
-        State = State, Message = Message, Planned = IsPlanned,
+        State = IsPlanned ? VerdictState.Up : State, Message = Message, Planned = IsPlanned,
         Services = { Services.Select(service => $"{service.Name}: {service.Describe(withDetail: true)}") },
     };
 }

@@ -104,7 +104,8 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
     );
     return () => stop.abort();
   }, [stack, revision]);
-  const [tone, usual] = verdicts[verdict?.state ?? "VERDICT_STATE_WAITING"];
+  const state = verdict?.planned ? "VERDICT_STATE_WAITS_FOR_PERSON" : (verdict?.state ?? "VERDICT_STATE_WAITING");
+  const [tone, usual] = verdicts[state];
   const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
   const waiting = listServices().filter(
     (service) => service.stack === stack && service.rollout?.state === "ROLLOUT_CANARY",
@@ -119,7 +120,7 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
           <Prose text={text} />
         </p>
       ))}
-      {verdict?.state === "VERDICT_STATE_WAITS_FOR_PERSON" &&
+      {state === "VERDICT_STATE_WAITS_FOR_PERSON" &&
         waiting.map(({ id, name }) => (
           <p key={id}>
             A decision is due: <a href={linkTo(`services/${id}`)}>judge the new version of {name}</a>.

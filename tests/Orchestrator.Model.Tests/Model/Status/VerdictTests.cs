@@ -66,7 +66,7 @@ public sealed class VerdictTests
 
         var verdict = _cluster.AwaitVerdict().ToMessage();
 
-        Assert.Equal((VerdictState.WaitsForPerson, true), (verdict.State, verdict.Planned));
+        Assert.Equal((VerdictState.Up, true), (verdict.State, verdict.Planned));
         Assert.EndsWith("run `orc rollout promote shop/web`", verdict.Message);
     }
 
