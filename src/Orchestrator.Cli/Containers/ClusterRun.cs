@@ -4,6 +4,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Containers;
@@ -50,7 +51,7 @@ internal sealed class ClusterRun
         var service = parse.GetValue(_service);
         var local = options.Read(parse, service is null ? words : ["", .. words]);
         Check(parse, options, local);
-        if (service is not null && (local.Network.Length > 0 || local.NetworkAliases.Count > 0))
+        if (service is not null && !await HasNetworkAsync(session, service, local, cancellation))
             throw new RefusedException(
                 "--network and --network-alias: a run has the networks of its service; leave them out", ExitCode.Usage);
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
@@ -78,6 +79,23 @@ internal sealed class ClusterRun
         using var follow = new RunFollow(session, answer.Run, request.Remove);
         return await follow.RunAsync();
     }
+
+    private static async Task<bool> HasNetworkAsync(
+        Session session, string name, LocalSpec local, CancellationToken cancellation)
+    {
+        if (local.Network.Length == 0 || local.NetworkAliases.Count > 0)
+            return local.NetworkAliases.Count == 0;
+        var listed = await session.Api.ListServicesAsync(new ListServicesRequest(), cancellationToken: cancellation);
+        return listed.Services.Select(status => status.Service)
+            .Where(service => name == service.Id || name == service.Name || name == $"{service.Stack}_{service.Name}")
+            .SelectMany(NetworksOf).Contains(local.Network);
+    }
+
+    private static IEnumerable<string> NetworksOf(Service service) =>
+    [
+        service.Spec.NetworkMode, .. service.Spec.Networks.Select(attachment => attachment.Network),
+        .. NetworkNames.IdsOf(service.Stack, service.Spec),
+    ];
 
     // Refuses options of `orc run` that need this machine or its terminal, or that have no meaning for a run in the
     // cluster.

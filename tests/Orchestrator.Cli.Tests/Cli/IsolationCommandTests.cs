@@ -100,7 +100,20 @@ public sealed class IsolationCommandTests : IDisposable
         var (_, _, error) = await cluster.OrcAsync(Words($"run --service shop/web {flag} true"));
 
         Assert.Contains("networks of its service", error);
-        Assert.Empty(cluster.Requests);
+        Assert.Empty(cluster.Requests.OfType<StartRunRequest>());
+    }
+
+    [Theory, InlineData("shop_default", true), InlineData("default", true), InlineData("shop_back", false)]
+    public async Task A_run_may_name_a_network_that_its_service_has(string network, bool isStarted)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        var spec = new ServiceSpec { Name = "web", Networks = { new NetworkAttachment { Network = "default" } } };
+        var web = new Service { Id = "shop/web", Stack = "shop", Name = "web", Spec = spec };
+        cluster.Services.Add(new ServiceStatus { Service = web });
+
+        var (exitCode, _, _) = await cluster.OrcAsync(Words($"run -d --service shop/web --network {network} true"));
+
+        Assert.Equal((isStarted ? 0 : 2, isStarted), (exitCode, cluster.Requests.OfType<StartRunRequest>().Any()));
     }
 
     private string[] Words(string line) => line.Replace("DIR", _directory, StringComparison.Ordinal).Split(' ');
