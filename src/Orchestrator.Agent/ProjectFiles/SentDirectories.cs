@@ -7,7 +7,7 @@ using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 
@@ -66,7 +66,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     /// <summary>Tells whether a volume or a path has data. Returns null if its directory is missing.</summary>
     public DataSurvey? Survey(string asked)
     {
-        var (name, part) = asked.Split(RiskFacts.PartSeparator, 2) is [var top, var inner] ? (top, inner) : (asked, "");
+        var (name, part) = asked.Split(ChangeFacts.PartSeparator, 2) is [var top, var inner] ? (top, inner) : (asked, "");
         if (part.Split('/').Contains(".."))
             return null;
         if (volumes.Identify(name) is null || volumes.PathOf(name) is var path && !Directory.Exists(path))

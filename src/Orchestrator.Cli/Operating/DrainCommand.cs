@@ -18,7 +18,7 @@ internal static class DrainCommand
         var deadline = OptionParsing.Duration(
             "--deadline", Timeout.InfiniteTimeSpan,
             "stop the remaining replicas after this time, even without a replacement [none]");
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = new Command(
             "drain", "Move all replicas away from nodes: each one starts elsewhere before it stops here")
             { names, wait, deadline, risks.Option };

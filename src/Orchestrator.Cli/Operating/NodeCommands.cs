@@ -72,7 +72,7 @@ internal static class NodeCommands
             foreach (var token in result.Tokens.Where(t => t.Value.IndexOf('=', StringComparison.Ordinal) is 0 or -1 && (!t.Value.EndsWith('-') || t.Value.Length == 1)))
                 result.AddError($"got \"{token.Value}\"; expected NAME=VALUE to set a label, or NAME- to remove it");
         });
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = new Command("label", "Set and remove labels of a node, for placement constraints")
         {
             name, labels, risks.Option,

@@ -56,7 +56,7 @@ internal static class SourceReviewCommands
     {
         session.Error.Write(SourceReview.List(review.Permits));
         var cause = isOutdated ? "The permits have changed since that review. " : "";
-        return session.Streams.CanAsk ? RiskOption.ConfirmAsync(session, $"{cause}Grant these permits?", stop)
+        return session.Streams.CanAsk ? ConsentOptions.ConfirmAsync(session, $"{cause}Grant these permits?", stop)
             : throw new RefusedException($"{cause}To grant these permits, run: {review.GrantCommand}");
     }
 

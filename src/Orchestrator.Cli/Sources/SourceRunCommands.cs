@@ -87,7 +87,7 @@ internal static class SourceRunCommands
     {
         var (stack, detach) = (Stack(), Detach());
         var force = Flag.Switch("--force", "accept all risks, and also a commit that removes all services");
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = repairs ? new Command("repair", "Return a stack to its last good commit, as `orc git diff` shows")
             : new Command("deploy", "Deploy a stack from the newest commit again");
         command.Add(stack);

@@ -29,7 +29,7 @@ internal static class ApplyCommand
         command.Add(noBuild);
         command.Add(progress);
         command.Add(node);
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         command.Add(risks.Option);
         waiting.AddTo(command);
         var previews = new PreviewFlags();

@@ -25,7 +25,7 @@ internal sealed class DemandCommand
         "--exempt", "on|off", "leave it out of the level and the list for all stacks",
         text => text is "on" or "off" ? text : throw new FormatException("expected on or off"));
     private readonly Option<bool> _dryRun = Flag.Switch("--dry-run", "show the plan, and change nothing");
-    private readonly RiskOption _risks = new RiskOption();
+    private readonly ConsentOptions _risks = new ConsentOptions();
     private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
 
     public static Command Create(Shell shell)

@@ -39,13 +39,13 @@ internal static class RolloutCommands
         var command = new Command(name, description) { service };
         waiting.AddTo(command);
         return shell.On(command, (session, parse, cancellation) => SteerAsync(
-            session, parse, (waiting, new RiskOption()), parse.GetRequiredValue(service), verb, 0, cancellation));
+            session, parse, (waiting, new ConsentOptions()), parse.GetRequiredValue(service), verb, 0, cancellation));
     }
 
     private static Command Abort(Shell shell)
     {
         var (service, waiting) = (Service(), new WaitOptions(waitsByDefault: false));
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = new Command("abort", "Cancel a rollout and return to the last good version")
         {
             service, risks.Option,
@@ -70,7 +70,7 @@ internal static class RolloutCommands
             Description = "version from `orc rollout history` [the last good one]",
             HelpName = "VERSION",
         };
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = new Command("undo", "Roll back to an earlier version") { service, to, risks.Option };
         waiting.AddTo(command);
         return shell.On(command, (session, parse, cancellation) => SteerAsync(
@@ -79,7 +79,7 @@ internal static class RolloutCommands
     }
 
     private static async Task<int> SteerAsync(
-        Session session, ParseResult parse, (WaitOptions, RiskOption) options, string name, RolloutVerb verb,
+        Session session, ParseResult parse, (WaitOptions, ConsentOptions) options, string name, RolloutVerb verb,
         int version, CancellationToken cancellation)
     {
         var (waiting, risks) = options;

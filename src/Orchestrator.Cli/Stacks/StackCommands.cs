@@ -43,7 +43,7 @@ internal static class StackCommands
     {
         var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
         var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to, risks.Option };
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>

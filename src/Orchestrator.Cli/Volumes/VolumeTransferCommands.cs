@@ -22,7 +22,7 @@ internal static class VolumeTransferCommands
         var (volume, stop) = (Volume(), Stop());
         var to = new Argument<string>("NODE") { Description = "hostname or id of the new node" };
         var from = Flag.Text("--from", "NODE", "present node, if the volume is on several nodes");
-        var risks = new RiskOption();
+        var risks = new ConsentOptions();
         return shell.On(
             new Command("move", "Move a volume to another node, together with the replicas that use it")
             { volume, to, from, stop, risks.Option }, async (session, parse, cancellation) =>

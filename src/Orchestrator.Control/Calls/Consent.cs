@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Control.Calls;
 
@@ -8,7 +8,7 @@ internal sealed record Consent(IReadOnlyCollection<string> Ids)
 {
     public static Consent None { get; } = new Consent([]);
 
-    public RiskFacts Facts { get; init; } = RiskFacts.None;
+    public ChangeFacts Facts { get; init; } = ChangeFacts.None;
 
     /// <summary>Accepts further risks without their ids.</summary>
     public Func<Risk, bool> Covers { get; init; } = _ => false;

@@ -6,7 +6,7 @@ using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
@@ -25,7 +25,7 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
 
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public RiskGate Gate { get; } = new RiskGate(store);
+    public ChangeGate Gate { get; } = new ChangeGate(store);
 
     /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>. It is refused if it has a risk.
     /// </summary>

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Control.Calls;
 

@@ -6,7 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Previews;

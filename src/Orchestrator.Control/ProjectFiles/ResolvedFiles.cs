@@ -1,7 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Control.ProjectFiles;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;

@@ -1,6 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -47,7 +47,7 @@ internal sealed record ResolvedStack(
 
     public Consent Consent { get; init; } = Consent.None;
 
-    public RiskFacts Facts { get; init; } = RiskFacts.None;
+    public ChangeFacts Facts { get; init; } = ChangeFacts.None;
 
     /// <summary>Null if the stack keeps the record of its project.</summary>
     public ProjectRecord? Project { get; private init; }

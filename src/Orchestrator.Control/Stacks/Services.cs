@@ -7,7 +7,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Restoring;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;

@@ -63,7 +63,7 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         if (!resolved.Fits(state))
             throw Refusals.Precondition($"update out of sequence: stack {spec.Name} has changed meanwhile; try again");
         CheckServices(request, state);
-        if (LabelWarnings.FindSharedMiddleware(state, spec) is { } problem)
+        if (LabelChecks.FindSharedMiddleware(state, spec) is { } problem)
             throw Refusals.Precondition(problem);
         if (request.KeepsVersions)
             StackMerge.KeepVersions(state, spec);

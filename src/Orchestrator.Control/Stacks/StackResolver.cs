@@ -14,7 +14,7 @@ using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
@@ -74,13 +74,13 @@ internal sealed class StackResolver(
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
         RefuseAny([.. ScaleObstacles.Of(state, spec), .. DeviceVolumes.Errors(state, spec)]);
-        warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
-        warnings.AddRange([.. OutageWarnings.Of(state, spec), .. DeviceVolumes.Warnings(spec)]);
+        warnings.AddRange([.. ImportChecks.Of(state, spec), .. LabelChecks.Of(state, spec)]);
+        warnings.AddRange([.. OutageChecks.Of(state, spec), .. DeviceVolumes.Warnings(spec)]);
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
             PlannedPreview = preview?.Describe(spec), HomePermits = confinement.Given,
-            Facts = new RiskFacts
+            Facts = new ChangeFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
                 EmptiedSecrets = StackSecrets.FindEmptied(spec, contents, state, key),

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.DockerApi.Wire;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -208,7 +208,7 @@ internal sealed class RolloutProgress
     private string? Obstacle(ServiceVersion good) =>
         Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
         ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good)
-        ?? MountRisks.FindObstacle(_round.State, _service, good.Spec);
+        ?? MountChecks.FindObstacle(_round.State, _service, good.Spec);
 
     private string? MissingPermit(ServiceVersion good) =>
         _service.Rollout is { Confined: true }

@@ -87,7 +87,7 @@ public static class StackMerge
                 ?.Version ?? mount.Version;
         // A rollback brings the earlier labels back, but not the users in them.
         var ofRoutes = stored.Http.SelectMany(route => route.OptionSecrets()).ToList();
-        if (LabelWarnings.HaveEqualMiddlewares(service, stored))
+        if (TraefikLabels.HaveEqualMiddlewares(service, stored))
             foreach (var secret in service.Http.SelectMany(route => route.OptionSecrets()))
                 secret.Version = ofRoutes.Find(old => old.Name == secret.Name)?.Version ?? secret.Version;
         if (container.Image != present.Image || container.ImageDigest == present.ImageDigest)

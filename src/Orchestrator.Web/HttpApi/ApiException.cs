@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Grpc.Core;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Web.HttpApi;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Tests.Model;
 using Xunit;
 using static Orchestrator.Tests.Control.Volumes.StandbyCluster;

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Risks;
@@ -19,7 +19,7 @@ public sealed class FileRiskTests
     {
         Apply(sender, "v1", "app:1");
         Apply(lastUser, "v1", "app:2");
-        _shop.Facts = new RiskFacts { Edits = [new PathEdits(Config, "v2", [], RemovedCount: 1)] };
+        _shop.Facts = new ChangeFacts { Edits = [new PathEdits(Config, "v2", [], RemovedCount: 1)] };
 
         Assert.Equal(risks, Apply("ci", "v2", "app:2").Count(risk => risk.Kind == RiskKind.DeletedFiles));
     }

@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Xunit;
 using Kind = Orchestrator.Model.Operation.KindOneofCase;
 
@@ -14,7 +14,7 @@ public sealed class GatedOperationTests
 
     private static readonly Dictionary<string, Kind[]> s_others = new()
     {
-        ["the reconciler asks MountRisks before it rolls back"] = [Kind.SetRollout],
+        ["the reconciler asks MountChecks before it rolls back"] = [Kind.SetRollout],
         ["the gate examines a move before its files are copied"] = [Kind.HoldVolume, Kind.ReleaseVolume],
         ["a person names the data, and its old files become replaced files"] =
             [Kind.PutVolume, Kind.ForgetVolume, Kind.KeepVolume],

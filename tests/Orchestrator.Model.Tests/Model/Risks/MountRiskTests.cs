@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Xunit;
 using static Orchestrator.Tests.Model.Risks.RiskyCluster;
 
@@ -91,7 +91,7 @@ public sealed class MountRiskTests
     public void Empty_data_is_no_risk(bool isEmpty, int risks)
     {
         _shop.Apply(s_specs["volume"]());
-        _shop.Facts = new RiskFacts { Survey = (_, _) => new DataSurvey { IsEmpty = isEmpty } };
+        _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsEmpty = isEmpty } };
 
         Assert.Equal(risks, _shop.Apply(s_specs["other volume"]()).Count);
     }
@@ -171,7 +171,7 @@ public sealed class MountRiskTests
     {
         _shop.Apply(s_specs["volume"]());
         _shop.Schedule("shop_data");
-        _shop.Facts = new RiskFacts { Survey = (_, _) => new DataSurvey { IsEmpty = true } };
+        _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsEmpty = true } };
 
         Assert.Equal(RiskKind.NoBackups, Assert.Single(_shop.Apply(s_specs["other volume"]())).Kind);
     }

@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Tests.Model.Risks;
@@ -16,7 +16,7 @@ internal sealed class RiskyCluster
 
     public FakeCluster Cluster { get; } = new FakeCluster();
 
-    public RiskFacts Facts { get; set; } = RiskFacts.None;
+    public ChangeFacts Facts { get; set; } = ChangeFacts.None;
 
     public static ServiceSpec Db(MountSpec mount, string name = "db", string image = "postgres:17") =>
         Specs.Service(name, image: image).With(spec => spec.Container.Mounts.Add(
@@ -39,7 +39,7 @@ internal sealed class RiskyCluster
     public IReadOnlyList<Risk> Apply(params IEnumerable<ServiceSpec> services) => Do(Put("shop", services));
 
     public IReadOnlyList<Risk> Examine(params IEnumerable<Operation> operations) =>
-        ChangeRisks.Of(Cluster.State, new Change { NowMs = Cluster.NowMs, Operations = { operations } }, Facts);
+        ChangeFindings.Of(Cluster.State, new Change { NowMs = Cluster.NowMs, Operations = { operations } }, Facts);
 
     public IReadOnlyList<Risk> Do(params Operation[] operations)
     {

@@ -1,6 +1,6 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Volumes;
 using Xunit;
 using static Orchestrator.Tests.Model.Risks.RiskyCluster;
@@ -40,7 +40,7 @@ public sealed class UnnamedRiskTests
     public void An_empty_volume_stops_no_drain()
     {
         _shop.Apply(Unnamed());
-        _shop.Facts = new RiskFacts { Survey = (_, _) => new DataSurvey { IsEmpty = true } };
+        _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsEmpty = true } };
 
         Assert.Empty(_shop.Examine(Drain(Home)));
     }

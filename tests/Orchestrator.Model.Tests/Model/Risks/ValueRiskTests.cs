@@ -2,7 +2,7 @@ using System.Text;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Risks;
@@ -69,7 +69,7 @@ public sealed class ValueRiskTests
             ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
         var variables = token is null ? [] : new Dictionary<string, string> { ["TOKEN"] = token };
         var loaded = ComposeLoader.Load(new ComposeRequest("/shop", Open, variables) { Files = ["compose.yaml"] });
-        _shop.Facts = new RiskFacts { Unset = loaded.Facts.Unset };
+        _shop.Facts = new ChangeFacts { Unset = loaded.Facts.Unset };
         return _shop.Do(Specs.Put(loaded.Spec!));
     }
 }

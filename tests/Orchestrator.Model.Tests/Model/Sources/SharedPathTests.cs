@@ -1,7 +1,8 @@
 using System.Text;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Xunit;
@@ -48,7 +49,8 @@ public sealed class SharedPathTests
         var spec = Load("shop", "../../media:/m").Spec!;
         _cluster.Deploy(spec);
 
-        Assert.Contains("x-orc-volume-overlap", Assert.Single(RisksOf(new StackSpec(spec) { Name = "wiki" })).Remedy);
+        var risk = Assert.Single(RisksOf(new StackSpec(spec) { Name = "wiki" }));
+        Assert.Contains("x-orc-volume-overlap", Assert.Single(risk.Remedies));
     }
 
     [Theory]
@@ -89,9 +91,9 @@ public sealed class SharedPathTests
 
     private string NodeOf(string stack) => _cluster.State.ReplicasOf($"{stack}/{stack}").All.Single().NodeId;
 
-    private IReadOnlyList<Risk> RisksOf(StackSpec spec) => ChangeRisks.Of(
+    private IReadOnlyList<ChangeFinding> RisksOf(StackSpec spec) => ChangeFindings.Of(
         _cluster.State, new Change { Operations = { new Operation { PutStack = new PutStack { Spec = spec } } } },
-        RiskFacts.None);
+        ChangeFacts.None);
 
     private ComposeResult Load(string stack, string mount, string? clone = null)
     {

@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Tests.Model.Risks;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Checks;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Stacks;
@@ -12,6 +12,6 @@ public sealed class LabelWarningTests
         var web = Specs.Service("web").With(spec => spec.Labels["traefik.http.routers.r.rule"] = "Host(`a.test`)");
         cluster.Apply(web.Clone().Route("a.test"));
 
-        Assert.Contains("loses its routes", Assert.Single(LabelWarnings.Of(cluster.State, Specs.Stack("shop", web))));
+        Assert.Contains("loses its routes", Assert.Single(LabelChecks.Of(cluster.State, Specs.Stack("shop", web))));
     }
 }

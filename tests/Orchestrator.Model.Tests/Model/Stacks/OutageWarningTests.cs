@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Checks;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Stacks;
@@ -15,7 +15,7 @@ public sealed class OutageWarningTests
 
         var next = Specs.Stack("shop", new ServiceSpec(proxy) { Constraints = { constraint } });
 
-        Assert.Equal(warnings, OutageWarnings.Of(cluster.State, next).Count());
+        Assert.Equal(warnings, OutageChecks.Of(cluster.State, next).Count());
     }
 
     [Theory]
@@ -29,7 +29,7 @@ public sealed class OutageWarningTests
         var next = Specs.Service("web", image: "two").Route("shop.test").With(spec => spec.Http[0].Port = port);
         next.Constraints.Add(constraint);
 
-        Assert.Contains(words, Assert.Single(OutageWarnings.Of(cluster.State, Specs.Stack("shop", next))));
+        Assert.Contains(words, Assert.Single(OutageChecks.Of(cluster.State, Specs.Stack("shop", next))));
     }
 
     [Theory, InlineData("shared", 1), InlineData("other", 0)]
@@ -44,6 +44,6 @@ public sealed class OutageWarningTests
         cluster.Do(Specs.Put(On("bank", joined).With(bank => bank.Networks[^1].External = joined == "shared")));
         cluster.Settle();
 
-        Assert.Equal(warnings, OutageWarnings.Of(cluster.State, On("shop", "renamed")).Count());
+        Assert.Equal(warnings, OutageChecks.Of(cluster.State, On("shop", "renamed")).Count());
     }
 }

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Status;
 using Xunit;
 
@@ -88,7 +88,7 @@ public sealed class ImportingReplicaTests
     public void A_plan_warns_if_it_replaces_the_replica()
     {
         IEnumerable<string> Warnings(string image) =>
-            ImportWarnings.Of(_cluster.State, Specs.Stack("shop", Spec(image)));
+            ImportChecks.Of(_cluster.State, Specs.Stack("shop", Spec(image)));
         BeginImport();
 
         Assert.Empty(Warnings("stuck"));

@@ -2,16 +2,16 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
 
 /// <summary>Keeps each change with a risk out of the log, until its author accepts that risk. The state machine does
 /// not check this, so a correction of the rules needs no new format level.</summary>
-internal sealed class RiskGate(ReplicatedStore store)
+internal sealed class ChangeGate(ReplicatedStore store)
 {
-    private const int ShownMost = 20, SurveyedMost = 200;
+    private const int MaxShown = 20, MaxSurveyed = 200;
 
     // Two new stacks could both take the same path, because neither is in the state when the other one is examined.
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
@@ -23,7 +23,7 @@ internal sealed class RiskGate(ReplicatedStore store)
         set;
     }
 
-    public async Task<IReadOnlyList<Risk>> FindAsync(Change change, RiskFacts facts, CancellationToken stop) =>
+    public async Task<IReadOnlyList<Risk>> FindAsync(Change change, ChangeFacts facts, CancellationToken stop) =>
         (await ExamineAsync(store.State, change, facts, stop)).Risks;
 
     /// <summary>Checks a change that is proposed later, or in several steps.</summary>
@@ -45,7 +45,7 @@ internal sealed class RiskGate(ReplicatedStore store)
         try
         {
             if (store.State.Stacks != state.Stacks && takesTurn)
-                risks = ChangeRisks.Of(store.State, change, facts);
+                risks = ChangeFindings.Of(store.State, change, facts);
             if (Refuse(risks, consent) is { } refusal)
                 return new ChangeResult { Refusal = refusal };
             if (risks.Count > 0 && change.Actor.Call is { } call)
@@ -62,7 +62,7 @@ internal sealed class RiskGate(ReplicatedStore store)
     private static bool HasWritableMounts(PutStack? put) => put?.Spec?.Services
         .Any(service => service.Container?.Mounts.Any(mount => !mount.ReadOnly) == true) == true;
 
-    private static IEnumerable<Risk> Shown(IEnumerable<Risk> risks) => risks.Take(ShownMost);
+    private static IEnumerable<Risk> Shown(IEnumerable<Risk> risks) => risks.Take(MaxShown);
 
     private static Refusal? Refuse(IReadOnlyList<Risk> risks, Consent consent)
     {
@@ -74,8 +74,8 @@ internal sealed class RiskGate(ReplicatedStore store)
     }
 
     // The first pass only collects the questions, so a change without any candidate asks no node.
-    private async Task<(IReadOnlyList<Risk> Risks, RiskFacts Facts)> ExamineAsync(
-        ClusterState state, Change change, RiskFacts facts, CancellationToken stop)
+    private async Task<(IReadOnlyList<Risk> Risks, ChangeFacts Facts)> ExamineAsync(
+        ClusterState state, Change change, ChangeFacts facts, CancellationToken stop)
     {
         var asked = new HashSet<(string Volume, string NodeId)>();
         DataSurvey? Collect(string volume, string nodeId)
@@ -83,18 +83,18 @@ internal sealed class RiskGate(ReplicatedStore store)
             asked.Add((volume, nodeId));
             return null;
         }
-        var risks = ChangeRisks.Of(state, change, facts with { Survey = Collect });
+        var risks = ChangeFindings.Of(state, change, facts with { Survey = Collect });
         if (asked.Count == 0 || AskNode is null)
             return (risks, facts);
         var answers = new ConcurrentDictionary<(string Volume, string NodeId), DataSurvey>();
         async Task AskAsync(Node node, IEnumerable<string> volumes)
         {
-            foreach (var (volume, survey) in await AskNode(node, volumes.Take(SurveyedMost), stop))
+            foreach (var (volume, survey) in await AskNode(node, volumes.Take(MaxSurveyed), stop))
                 answers[(volume, node.Id)] = survey;
         }
         await Task.WhenAll(asked.Where(each => state.Nodes.ContainsKey(each.NodeId))
             .GroupBy(each => each.NodeId, each => each.Volume).Select(each => AskAsync(state.Nodes[each.Key], each)));
         facts = facts with { Survey = (volume, nodeId) => answers.GetValueOrDefault((volume, nodeId)) };
-        return (ChangeRisks.Of(state, change, facts), facts);
+        return (ChangeFindings.Of(state, change, facts), facts);
     }
 }

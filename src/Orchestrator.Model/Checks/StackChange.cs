@@ -1,6 +1,6 @@
 using Orchestrator.Model.State;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The difference that a change makes to one stack, whichever operations have caused it.</summary>
 /// <param name="State">The state before the change.</param>

@@ -2,7 +2,7 @@ using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Words the risks of a <see cref="Parting"/>, each with the way to keep the data.</summary>
 /// <param name="isStillMounted">True if the stack goes on to mount the old data, or a part of it.</param>
@@ -10,7 +10,7 @@ internal sealed class PartingText(StackChange stack, Parting parting, bool isSti
 {
     private MountedData Old => parting.Data.Mount;
 
-    private string Node => RiskText.HostnameOf(stack.State, parting.Data.Copy);
+    private string Node => FindingText.HostnameOf(stack.State, parting.Data.Copy);
 
     private string Described => (Old with { Volume = parting.Data.Volume.PresentName() }).Describe();
 

@@ -2,12 +2,12 @@ using System.CommandLine;
 using Google.Protobuf.Collections;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Model.Risks;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Cli.Options;
 
 /// <summary>Lets a person accept the risks of a change: by <c>--accept</c>, or at a prompt.</summary>
-internal sealed class RiskOption
+internal sealed class ConsentOptions
 {
     public Option<string[]> Option { get; } =
         Flag.Many("--accept", "RISK", "go on despite the risk with this id, which a refusal has named");

@@ -4,15 +4,15 @@ using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds data that would get a second writer from another stack, or whose writers would lose their locks.
 /// </summary>
 /// <param name="after">The state after the change.</param>
-internal sealed class WriterRisks(
-    StackChange stack, ClusterState after, ILookup<string, WrittenData> records, RiskFacts facts)
+internal sealed class WriterChecks(
+    StackChange stack, ClusterState after, ILookup<string, WrittenData> records, ChangeFacts facts)
 {
-    private const int SlotsMost = 100;
+    private const int MaxSlots = 100;
 
     private List<string> WrittenBefore => field ??=
         [.. StackChange.ServicesOf(stack.State, stack.Name).SelectMany(service => WrittenBy(stack.Name, service.Spec))];
@@ -119,7 +119,7 @@ internal sealed class WriterRisks(
         .Select(mount => VolumeNames.OfSlot(stack.Name, spec, mount, 1)).OfType<string>();
 
     private static IEnumerable<string> WrittenBy(string stack, ServiceSpec spec) =>
-        Enumerable.Range(1, spec.Container?.Mounts.Count > 0 ? Math.Clamp(spec.Replicas, 1, SlotsMost) : 0)
+        Enumerable.Range(1, spec.Container?.Mounts.Count > 0 ? Math.Clamp(spec.Replicas, 1, MaxSlots) : 0)
             .SelectMany(slot => MountedData.Of(stack, spec, slot).Where(mount => mount.IsWritable)
                 .Select(mount => mount.Volume).Intersect(VolumeNames.Pinning(stack, spec, slot))).Distinct();
 }

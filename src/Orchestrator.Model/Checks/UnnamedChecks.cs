@@ -1,11 +1,11 @@
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds slots that would start away from their volumes without a name. Such a volume does not tie its slot,
 /// so a drain, a constraint or the move of another volume leaves it behind.</summary>
-internal sealed class UnnamedRisks(ClusterState before, ClusterState after, RiskFacts facts)
+internal sealed class UnnamedChecks(ClusterState before, ClusterState after, ChangeFacts facts)
 {
     public IEnumerable<Risk> Find(ILookup<string, WrittenData> records) =>
         from ofService in records
@@ -52,7 +52,7 @@ internal sealed class UnnamedRisks(ClusterState before, ClusterState after, Risk
     {
         Kind = RiskKind.OtherData, Stack = next.Stack, Service = next.Name, Data = data.Volume.Name,
         Problem = $"{next.Id}.{data.Slot} would start without its data in volume {data.Volume.Name} on "
-            + $"{RiskText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its replica",
+            + $"{FindingText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its replica",
         Remedy = (FindMeeting(old, next, data) ?? (left.Count == 1 ? FindTarget(old, next, data) : null)) is { } target
             ? $"to keep the data, first run `orc volume move {data.Volume.Name} {target.Hostname} --stop`"
             : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME",

@@ -1,4 +1,4 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>A service that a change creates or edits.</summary>
 /// <param name="Before">Null if the service is new.</param>

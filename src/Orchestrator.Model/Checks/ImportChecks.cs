@@ -2,11 +2,11 @@ using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
-namespace Orchestrator.Model.Stacks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Warns if a new spec stops a replica that may be in the middle of an import. The spec is not refused,
 /// because it may correct a health check that can never pass.</summary>
-public static class ImportWarnings
+public static class ImportChecks
 {
     public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
         from spec in StackDemands.Raise(state, stack).Services

@@ -1,4 +1,4 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The outcome of an apply's edits in one writable path of the project.</summary>
 /// <param name="Version">Tells these edits from later ones.</param>

@@ -1,7 +1,7 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Replicas share a volume on purpose, for example for uploads. But two database servers destroy their files,
 /// and the usual images show by their paths that they are such servers.</summary>

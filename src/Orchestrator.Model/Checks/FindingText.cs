@@ -1,10 +1,10 @@
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Gives risks their ids, and words them for people.</summary>
-public static class RiskText
+public static class FindingText
 {
     private const int IdLength = 8;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The data that a slot has last written at one mount.</summary>
 /// <param name="Mount">Its target is empty if the record is from a release that stored none.</param>

@@ -2,10 +2,10 @@ using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
-namespace Orchestrator.Model.Stacks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Warns of changes that take effect before the rollout, and so cut off replicas that serve.</summary>
-public static class OutageWarnings
+public static class OutageChecks
 {
     public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
         from spec in stack.Services

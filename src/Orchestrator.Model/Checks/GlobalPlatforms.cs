@@ -1,7 +1,7 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
-namespace Orchestrator.Model.Stacks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>
 /// Refuses an image that would take a global service from its nodes. Such a service has no slot where its image cannot

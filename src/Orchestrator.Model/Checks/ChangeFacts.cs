@@ -1,12 +1,12 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The facts about a change that only the client or the nodes know.</summary>
-public sealed record RiskFacts
+public sealed record ChangeFacts
 {
     /// <summary>Joins the name of a volume and a path within it, for a survey of that part alone.</summary>
     public const string PartSeparator = "//";
 
-    public static RiskFacts None { get; } = new RiskFacts();
+    public static ChangeFacts None { get; } = new ChangeFacts();
 
     public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];
 

@@ -1,13 +1,12 @@
 using Orchestrator.Model.State;
+using static Orchestrator.Model.Stacks.TraefikLabels;
 
-namespace Orchestrator.Model.Stacks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds the edits of Traefik's labels that no route follows. An exported file has both the labels and the
 /// routes that were made of them.</summary>
-public static class LabelWarnings
+public static class LabelChecks
 {
-    private const string Middlewares = "traefik.http.middlewares.";
-
     public static IEnumerable<string> Of(ClusterState state, StackSpec spec) =>
         OfEditedLabels(state, spec).Concat(OfLostRoutes(state, spec));
 
@@ -45,13 +44,4 @@ public static class LabelWarnings
             .SelectMany(label => label.Value.Split([',', '@'], StringSplitOptions.TrimEntries)).Contains(middleware)
         && !LabelsOf(service).Any(
             label => label.Key.StartsWith($"{Middlewares}{middleware}.", StringComparison.OrdinalIgnoreCase));
-
-    internal static bool HaveEqualMiddlewares(ServiceSpec one, ServiceSpec other) => LabelsOf(one)
-        .Except(LabelsOf(other)).All(label => !label.Key.StartsWith(Middlewares, StringComparison.OrdinalIgnoreCase));
-
-    private static HashSet<KeyValuePair<string, string>> LabelsOf(ServiceSpec service) =>
-    [
-        .. service.Labels.Concat(service.Container.Labels)
-            .Where(label => label.Key.StartsWith("traefik.", StringComparison.OrdinalIgnoreCase)),
-    ];
 }

@@ -1,4 +1,4 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Tells which changes the leader examines for risks before it proposes them. The others come from agents and
 /// loops all the time, and cannot give a service other data.</summary>

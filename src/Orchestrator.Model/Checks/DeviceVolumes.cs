@@ -1,7 +1,7 @@
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Stacks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The cluster takes a volume with <c>driver_opts</c> for a share of all nodes, and keeps no record of it.
 /// Users of Docker also reach a second local disk that way.</summary>

@@ -1,4 +1,4 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>A text in the spec of a service that compose files often take from variables.</summary>
 /// <param name="Key">The key in the compose file.</param>

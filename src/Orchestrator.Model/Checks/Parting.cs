@@ -2,7 +2,7 @@ using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>A change that parts a service from data that was written for it.</summary>
 /// <param name="Next">The mount that takes the place of the data, or null if there is none.</param>

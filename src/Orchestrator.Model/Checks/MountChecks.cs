@@ -3,11 +3,11 @@ using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds the mounts that would get other, older or empty data, and those that would lose their backups.
 /// </summary>
-internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData> records, RiskFacts facts)
+internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData> records, ChangeFacts facts)
 {
     private ClusterState State => stack.State;
 
@@ -21,7 +21,7 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
         {
             IsReturn = true,
         };
-        return new MountRisks(change, WrittenData.Index(state), RiskFacts.None).Find().FirstOrDefault() is { } risk
+        return new MountChecks(change, WrittenData.Index(state), ChangeFacts.None).Find().FirstOrDefault() is { } risk
             ? $"{risk.Problem}; `orc rollout undo {service.Id}` lets you decide" : null;
     }
 
@@ -99,7 +99,7 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
         where next.IsWritable && DataPaths.IsWithin(next.Target, data.Mount.Target)
         let part = next.Target[data.Mount.Target.Length..].TrimStart('/')
         where next.Volume != $"{data.Volume.Name}/{part}"
-            && !facts.IsEmpty(data.Volume.Name + RiskFacts.PartSeparator + part, data.Copy)
+            && !facts.IsEmpty(data.Volume.Name + ChangeFacts.PartSeparator + part, data.Copy)
         select stack.Create(
             RiskKind.OtherData, service.After.Name, data.Volume.Name,
             $"service {service.After.Name} would no longer see its files in {next.Target}, because {next.Describe()} "

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>The trailer by which a refusal names the risks that its caller may accept.</summary>
 public static class RiskTrailer

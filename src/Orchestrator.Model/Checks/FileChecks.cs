@@ -1,11 +1,11 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds edits of a project's files that would not arrive, and those that would delete other people's files.
 /// </summary>
-internal sealed class FileRisks(StackChange stack, ILookup<string, WrittenData> records, RiskFacts facts)
+internal sealed class FileChecks(StackChange stack, ILookup<string, WrittenData> records, ChangeFacts facts)
 {
     private const string SendNothing = "add x-orc-send: false to the mount if the node's files are the right ones";
 
@@ -51,7 +51,7 @@ internal sealed class FileRisks(StackChange stack, ILookup<string, WrittenData> 
         select stack.Create(
             RiskKind.StuckEdit, service.After.Name, mount.Files.Path,
             $"service {service.After.Name} would not get its earlier files in {mount.Files.Path}, because a container "
-            + $"has changed one of them on {RiskText.HostnameOf(stack.State, data.Copy)}",
+            + $"has changed one of them on {FindingText.HostnameOf(stack.State, data.Copy)}",
             $"copy them with orc cp; orc volume replaced {mount.Files.Path} lists those that an apply has deleted")
             .Identify(mount.Files.Version);
 }

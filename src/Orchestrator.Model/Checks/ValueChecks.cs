@@ -1,8 +1,8 @@
-namespace Orchestrator.Model.Risks;
+namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds values that would become empty because a variable is not set, and those that would be cipher text.
 /// No sentence contains a value, because it may be a password.</summary>
-internal sealed class ValueRisks(StackChange stack, RiskFacts facts)
+internal sealed class ValueChecks(StackChange stack, ChangeFacts facts)
 {
     private const string Decrypt = "decrypt the file with sops first, or let its Git source deploy the change";
 
