@@ -29,6 +29,9 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     /// <summary>True if a person sees the error stream and can type an answer.</summary>
     public bool CanAsk { get; init; }
 
+    /// <summary>True if the variable CI says that a job runs the command.</summary>
+    public bool IsInCi { get; init; }
+
     public static Streams OfProcess() => new(
         OperatingSystem.IsWindows() ? WindowsConsole.OpenInput() : Descriptor(0, FileAccess.Read),
         Output(1, Console.OpenStandardOutput),
@@ -37,6 +40,7 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
         RawTerminal.Width)
     {
         CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected,
+        IsInCi = Environment.GetEnvironmentVariable("CI") is not (null or "" or "false" or "0"),
     };
 
     // Opens a standard stream without the class Console. Console would read input through its own line editor, and

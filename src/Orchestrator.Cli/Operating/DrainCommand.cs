@@ -18,10 +18,11 @@ internal static class DrainCommand
         var deadline = OptionParsing.Duration(
             "--deadline", Timeout.InfiniteTimeSpan,
             "stop the remaining replicas after this time, even without a replacement [none]");
-        var risks = new ConsentOptions();
+        var consent = new ConsentOptions();
         var command = new Command(
             "drain", "Move all replicas away from nodes: each one starts elsewhere before it stops here")
-            { names, wait, deadline, risks.Option };
+            { names, wait, deadline };
+        consent.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var nodes = parse.GetRequiredValue(names);
@@ -29,12 +30,14 @@ internal static class DrainCommand
             foreach (var name in nodes)
             {
                 var request = new UpdateNodeRequest { Node = name, Availability = Availability.Drain };
+                request.Asks = consent.Asks(session, parse);
                 if (limit >= TimeSpan.Zero)
                     request.DrainDeadlineMs = (long)limit.TotalMilliseconds;
-                await risks.CallAsync(
+                var answer = await consent.CallAsync(
                     session, parse, request.Accept,
                     () => session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync,
                     cancellation);
+                session.Warn(answer.Warnings);
                 session.Out.WriteLine($"node {name} is drained: its replicas are being replaced elsewhere"
                     + (limit >= TimeSpan.Zero
                         ? $"; those still there after {Amount.Seconds((long)limit.TotalMilliseconds)} will be stopped"

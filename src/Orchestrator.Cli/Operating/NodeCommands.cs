@@ -72,11 +72,12 @@ internal static class NodeCommands
             foreach (var token in result.Tokens.Where(t => t.Value.IndexOf('=', StringComparison.Ordinal) is 0 or -1 && (!t.Value.EndsWith('-') || t.Value.Length == 1)))
                 result.AddError($"got \"{token.Value}\"; expected NAME=VALUE to set a label, or NAME- to remove it");
         });
-        var risks = new ConsentOptions();
+        var consent = new ConsentOptions();
         var command = new Command("label", "Set and remove labels of a node, for placement constraints")
         {
-            name, labels, risks.Option,
+            name, labels,
         };
+        consent.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var request = new UpdateNodeRequest { Node = parse.GetRequiredValue(name) };
@@ -89,8 +90,10 @@ internal static class NodeCommands
             }
             Task<UpdateNodeResponse> UpdateAsync() =>
                 session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync;
-            var node = (await risks.CallAsync(session, parse, request.Accept, UpdateAsync, cancellation)).Node;
-            session.Out.WriteLine($"node {node.Hostname}: {Labels(node)}");
+            request.Asks = consent.Asks(session, parse);
+            var answer = await consent.CallAsync(session, parse, request.Accept, UpdateAsync, cancellation);
+            session.Warn(answer.Warnings);
+            session.Out.WriteLine($"node {answer.Node.Hostname}: {Labels(answer.Node)}");
             return ExitCode.Done;
         });
     }

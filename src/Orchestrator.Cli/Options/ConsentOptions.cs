@@ -6,15 +6,28 @@ using Orchestrator.Model.Checks;
 
 namespace Orchestrator.Cli.Options;
 
-/// <summary>Lets a person accept the risks of a change: by <c>--accept</c>, or at a prompt.</summary>
+/// <summary>Lets the author of a change accept its findings: by <c>--accept</c>, or at a prompt.</summary>
 internal sealed class ConsentOptions
 {
-    public Option<string[]> Option { get; } =
-        Flag.Many("--accept", "RISK", "go on despite the risk with this id, which a refusal has named");
+    private readonly Option<bool> _yes =
+        Flag.Switch("--yes", "ask nothing: go on after questions, and stop at risks", "-y");
 
-    public IEnumerable<string> Read(ParseResult parse) => (parse.GetValue(Option) ?? []).SelectMany(RiskTrailer.Split);
+    public Option<string[]> Accept { get; } =
+        Flag.Many("--accept", "ID|KIND", "go on despite the finding with this id, or all findings of this kind");
 
-    /// <summary>Makes a call, and repeats it if the user accepts the risks for which it was refused.</summary>
+    public void AddTo(Command command)
+    {
+        command.Add(Accept);
+        command.Add(_yes);
+    }
+
+    public IEnumerable<string> Read(ParseResult parse) => (parse.GetValue(Accept) ?? []).SelectMany(RiskTrailer.Split);
+
+    /// <summary>Returns whether a person gives the command. A CI job may have a terminal, too.</summary>
+    public bool Asks(Session session, ParseResult parse) =>
+        session.Streams is { CanAsk: true, IsInCi: false } && !parse.GetValue(_yes);
+
+    /// <summary>Makes a call, and repeats it if the user accepts the findings for which it was refused.</summary>
     /// <param name="accepted">The field of the request.</param>
     public async Task<T> CallAsync<T>(
         Session session, ParseResult parse, RepeatedField<string> accepted, Func<Task<T>> call, CancellationToken stop)
@@ -26,7 +39,7 @@ internal sealed class ConsentOptions
             {
                 return await call();
             }
-            catch (RpcException e) when (session.Streams.CanAsk && RiskTrailer.Read(e).Except(accepted).Any())
+            catch (RpcException e) when (Asks(session, parse) && RiskTrailer.Read(e).Except(accepted).Any())
             {
                 await AskAsync(session, e.Status.Detail, stop);
                 accepted.Add(RiskTrailer.Read(e));
@@ -34,10 +47,10 @@ internal sealed class ConsentOptions
         }
     }
 
-    private static async Task AskAsync(Session session, string risks, CancellationToken stop)
+    private static async Task AskAsync(Session session, string findings, CancellationToken stop)
     {
-        foreach (var line in risks.Split('\n'))
-            session.Error.WriteLine($"risk: {Text.OneLine(line)}");
+        foreach (var line in findings.Split('\n'))
+            session.Error.WriteLine($"warning: {Text.OneLine(line)}");
         await ConfirmAsync(session, "Accept and go on?", stop);
     }
 

@@ -87,19 +87,19 @@ internal static class SourceRunCommands
     {
         var (stack, detach) = (Stack(), Detach());
         var force = Flag.Switch("--force", "accept all risks, and also a commit that removes all services");
-        var risks = new ConsentOptions();
+        var consent = new ConsentOptions();
         var command = repairs ? new Command("repair", "Return a stack to its last good commit, as `orc git diff` shows")
             : new Command("deploy", "Deploy a stack from the newest commit again");
         command.Add(stack);
         command.Add(force);
-        command.Add(risks.Option);
+        command.Add(consent.Accept);
         command.Add(detach);
         return shell.On(command, async (session, parse, stop) =>
         {
             var request = new DeployFromSourceRequest
             {
                 Stack = parse.GetRequiredValue(stack), Repairs = repairs, Force = parse.GetValue(force),
-                Accept = { risks.Read(parse) },
+                Accept = { consent.Read(parse) },
             };
             var run = await new SourceClient(session, stop).Api.DeployFromSourceAsync(request, cancellationToken: stop);
             return await FollowAsync(session, run, parse.GetValue(detach), stop);

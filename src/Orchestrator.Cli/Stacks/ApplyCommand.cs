@@ -29,8 +29,8 @@ internal static class ApplyCommand
         command.Add(noBuild);
         command.Add(progress);
         command.Add(node);
-        var risks = new ConsentOptions();
-        command.Add(risks.Option);
+        var consent = new ConsentOptions();
+        consent.AddTo(command);
         waiting.AddTo(command);
         var previews = new PreviewFlags();
         previews.AddTo(command);
@@ -48,13 +48,13 @@ internal static class ApplyCommand
             var request = new ApplyStackRequest
             {
                 Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
-                FromRegistry = { files.FromRegistry },
+                FromRegistry = { files.FromRegistry }, Asks = consent.Asks(session, parse),
                 KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
             };
             if (revision is not null)
                 request.ExpectedRevision = revision.Value;
             var project = new OfferedProject(files);
-            var answer = await risks.CallAsync(
+            var answer = await consent.CallAsync(
                 session, parse, request.Accept, () => project.ApplyAsync(session, request, cancellation), cancellation);
             answer.Warnings.Add(project.WarningsFor(answer.Files));
             var sent = answer.Files;

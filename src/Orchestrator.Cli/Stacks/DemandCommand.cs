@@ -25,7 +25,7 @@ internal sealed class DemandCommand
         "--exempt", "on|off", "leave it out of the level and the list for all stacks",
         text => text is "on" or "off" ? text : throw new FormatException("expected on or off"));
     private readonly Option<bool> _dryRun = Flag.Switch("--dry-run", "show the plan, and change nothing");
-    private readonly ConsentOptions _risks = new ConsentOptions();
+    private readonly ConsentOptions _consent = new ConsentOptions();
     private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
 
     public static Command Create(Shell shell)
@@ -33,8 +33,9 @@ internal sealed class DemandCommand
         var own = new DemandCommand();
         var command = new Command("demand", "Demand isolation of a stack, and replace the replicas that lack it")
         {
-            own._stack, own._all, own._level, own._previews, own._egress, own._exempt, own._dryRun, own._risks.Option,
+            own._stack, own._all, own._level, own._previews, own._egress, own._exempt, own._dryRun,
         };
+        own._consent.AddTo(command);
         own._waiting.AddTo(command);
         return shell.On(command, own.RunAsync);
     }
@@ -46,9 +47,10 @@ internal sealed class DemandCommand
         await IsolationSupport.CheckServersAsync(session, "orc stack demand", stop);
         if (StackDemands.NeedsFifthLevel(request))
             await IsolationSupport.CheckLevelAsync(session, FormatLevel.Fifth, StackDemands.CommonFeature, stop);
+        request.Asks = _consent.Asks(session, parse);
         var isDry = parse.GetValue(_dryRun);
         var status = isDry ? await session.Api.PlanDemandAsync(request, cancellationToken: stop)
-            : await _risks.CallAsync(
+            : await _consent.CallAsync(
                 session, parse, request.Accept,
                 () => session.Api.UpdatePolicyAsync(request, cancellationToken: stop).ResponseAsync, stop);
         session.Warn(status.Warnings);

@@ -45,17 +45,16 @@ internal static class RolloutCommands
     private static Command Abort(Shell shell)
     {
         var (service, waiting) = (Service(), new WaitOptions(waitsByDefault: false));
-        var risks = new ConsentOptions();
-        var command = new Command("abort", "Cancel a rollout and return to the last good version")
-        {
-            service, risks.Option,
-        };
+        var consent = new ConsentOptions();
+        var command = new Command("abort", "Cancel a rollout and return to the last good version") { service };
+        consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var found = (await ServiceCommands.FindAsync(session, parse.GetRequiredValue(service), cancellation)).Service;
             return found.IsUnderWay()
-                ? await SteerAsync(session, parse, (waiting, risks), found.Id, RolloutVerb.RolloutUndo, 0, cancellation)
+                ? await SteerAsync(
+                    session, parse, (waiting, consent), found.Id, RolloutVerb.RolloutUndo, 0, cancellation)
                 : throw new RefusedException(
                     $"service {found.Id} has no rollout that could be cancelled; to return to an earlier version, use "
                     + "`orc rollout undo`");
@@ -70,11 +69,12 @@ internal static class RolloutCommands
             Description = "version from `orc rollout history` [the last good one]",
             HelpName = "VERSION",
         };
-        var risks = new ConsentOptions();
-        var command = new Command("undo", "Roll back to an earlier version") { service, to, risks.Option };
+        var consent = new ConsentOptions();
+        var command = new Command("undo", "Roll back to an earlier version") { service, to };
+        consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, (session, parse, cancellation) => SteerAsync(
-            session, parse, (waiting, risks), parse.GetRequiredValue(service), RolloutVerb.RolloutUndo,
+            session, parse, (waiting, consent), parse.GetRequiredValue(service), RolloutVerb.RolloutUndo,
             parse.GetValue(to), cancellation));
     }
 
@@ -82,12 +82,14 @@ internal static class RolloutCommands
         Session session, ParseResult parse, (WaitOptions, ConsentOptions) options, string name, RolloutVerb verb,
         int version, CancellationToken cancellation)
     {
-        var (waiting, risks) = options;
+        var (waiting, consent) = options;
         var found = (await ServiceCommands.FindAsync(session, name, cancellation)).Service;
         var request = new SteerRolloutRequest { Service = found.Id, Verb = verb, ToVersion = version, RequestId = Session.NewRequestId() };
-        var answer = await risks.CallAsync(
+        request.Asks = consent.Asks(session, parse);
+        var answer = await consent.CallAsync(
             session, parse, request.Accept,
             () => session.Api.SteerRolloutAsync(request, cancellationToken: cancellation).ResponseAsync, cancellation);
+        session.Warn(answer.Warnings);
         session.Error.WriteLine($"{found.Id}: {Sentence(answer.Service)}");
         return await waiting.WaitAsync(session, parse, found.Stack, new AppliedChange(answer.Revision), cancellation);
     }

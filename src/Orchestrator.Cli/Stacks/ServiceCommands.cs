@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Containers;
 using Orchestrator.Cli.Operating;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
@@ -73,13 +74,19 @@ internal static class ServiceCommands
         });
         var waiting = new WaitOptions(waitsByDefault: false);
         var command = new Command("scale", "Change the number of replicas of a service") { name, replicas };
+        var consent = new ConsentOptions();
+        consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var status = await FindAsync(session, parse.GetRequiredValue(name), cancellation);
             var (service, count) = (status.Service, parse.GetValue(replicas));
             var request = new ScaleServiceRequest { Service = service.Id, Replicas = count, RequestId = Session.NewRequestId() };
-            var answer = await session.Api.ScaleServiceAsync(request, cancellationToken: cancellation);
+            request.Asks = consent.Asks(session, parse);
+            Task<ScaleServiceResponse> ScaleAsync() =>
+                session.Api.ScaleServiceAsync(request, cancellationToken: cancellation).ResponseAsync;
+            var answer = await consent.CallAsync(session, parse, request.Accept, ScaleAsync, cancellation);
+            session.Warn(answer.Warnings);
             var before = service.Spec?.IsScheduled() == true || service.IsAsleep() ? service.Spec!.Replicas
                 : status.Asked;
             session.Error.WriteLine($"{service.Stack}/{service.Name}: {before} -> {count} replicas");

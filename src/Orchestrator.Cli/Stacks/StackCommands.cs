@@ -43,14 +43,16 @@ internal static class StackCommands
     {
         var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
         var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
-        var risks = new ConsentOptions();
-        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to, risks.Option };
+        var consent = new ConsentOptions();
+        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to };
+        consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>
         {
             var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
             var request = new RevertStackRequest { Stack = name, Number = number, RequestId = Session.NewRequestId() };
-            var answer = await risks.CallAsync(
+            request.Asks = consent.Asks(session, parse);
+            var answer = await consent.CallAsync(
                 session, parse, request.Accept,
                 () => session.Api.RevertStackAsync(request, cancellationToken: stop).ResponseAsync, stop);
             return await waiting.WaitAsync(session, parse, name, ApplyCommand.Print(session, name, answer), stop);

@@ -17,7 +17,10 @@ internal sealed class TransferView(Session session, string volume)
         try
         {
             await foreach (var now in progress.ReadAllAsync(cancellation))
-                Show(last = now);
+                if (now.Warning.Length > 0)
+                    session.Warn([now.Warning]);
+                else
+                    Show(last = now);
         }
         finally
         {

@@ -22,14 +22,18 @@ internal static class VolumeTransferCommands
         var (volume, stop) = (Volume(), Stop());
         var to = new Argument<string>("NODE") { Description = "hostname or id of the new node" };
         var from = Flag.Text("--from", "NODE", "present node, if the volume is on several nodes");
-        var risks = new ConsentOptions();
-        return shell.On(
-            new Command("move", "Move a volume to another node, together with the replicas that use it")
-            { volume, to, from, stop, risks.Option }, async (session, parse, cancellation) =>
+        var consent = new ConsentOptions();
+        var command = new Command("move", "Move a volume to another node, together with the replicas that use it")
+        {
+            volume, to, from, stop,
+        };
+        consent.AddTo(command);
+        return shell.On(command, async (session, parse, cancellation) =>
         {
             var name = parse.GetRequiredValue(volume);
             var request = new MoveVolumeRequest { Name = name, To = parse.GetRequiredValue(to), From = parse.GetValue(from) ?? "", Stop = parse.GetValue(stop) };
-            return await risks.CallAsync(session, parse, request.Accept, async () =>
+            request.Asks = consent.Asks(session, parse);
+            return await consent.CallAsync(session, parse, request.Accept, async () =>
             {
                 using var call = session.Api.MoveVolume(request, cancellationToken: cancellation);
                 await new TransferView(session, name).ShowAsync(call.ResponseStream, cancellation);

@@ -3,12 +3,13 @@ using System.Threading.Channels;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
 
-/// <summary>Keeps each change with a risk out of the log, until its author accepts that risk. The state machine does
-/// not check this, so a correction of the rules needs no new format level.</summary>
+/// <summary>Weighs the findings of a change before it gets into the log. The state machine does not check this, so a
+/// correction of the rules needs no new format level.</summary>
 internal sealed class ChangeGate(ReplicatedStore store)
 {
     private const int MaxShown = 20, MaxSurveyed = 200;
@@ -23,34 +24,38 @@ internal sealed class ChangeGate(ReplicatedStore store)
         set;
     }
 
-    public async Task<IReadOnlyList<Risk>> FindAsync(Change change, ChangeFacts facts, CancellationToken stop) =>
-        (await ExamineAsync(store.State, change, facts, stop)).Risks;
-
-    /// <summary>Checks a change that is proposed later, or in several steps.</summary>
-    /// <exception cref="Grpc.Core.RpcException">The change has a risk that is not accepted.</exception>
-    public async Task CheckAsync(Change change, Consent consent, CancellationToken stop)
+    /// <summary>Returns the findings of a change that is only planned.</summary>
+    /// <exception cref="Grpc.Core.RpcException">One of them is a refusal.</exception>
+    public async Task<IReadOnlyList<ChangeFinding>> FindAsync(Change change, ChangeFacts facts, CancellationToken stop)
     {
-        if (Refuse(await FindAsync(change, consent.Facts, stop), consent) is { } refusal)
-            throw Refusals.Of(refusal);
+        var (findings, _) = await ExamineAsync(store.State, change, facts, stop);
+        return FindRefusal(findings, change) is { } refusal ? throw Refusals.Of(refusal) : findings;
     }
 
-    public async Task<ChangeResult> PassAsync(
+    /// <summary>Checks a change that is proposed later, or in several steps.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The change cannot go on.</exception>
+    public async Task<IReadOnlyList<ChangeFinding>> CheckAsync(Change change, Consent consent, CancellationToken stop)
+    {
+        var findings = await FindAsync(change, consent.Facts, stop);
+        return AskForConsent(findings, consent) is { } refusal ? throw Refusals.Of(refusal) : findings;
+    }
+
+    public async Task<PassedChange> PassAsync(
         Change change, Consent consent, Func<Task<ChangeResult>> propose, CancellationToken stop)
     {
         var state = store.State;
-        var (risks, facts) = await ExamineAsync(state, change, consent.Facts, stop);
+        var (findings, facts) = await ExamineAsync(state, change, consent.Facts, stop);
         var takesTurn = change.Operations.Any(operation => HasWritableMounts(operation.PutStack));
         if (takesTurn)
             await _turn.Writer.WriteAsync(true, stop);
         try
         {
             if (store.State.Stacks != state.Stacks && takesTurn)
-                risks = ChangeFindings.Of(store.State, change, facts);
-            if (Refuse(risks, consent) is { } refusal)
-                return new ChangeResult { Refusal = refusal };
-            if (risks.Count > 0 && change.Actor.Call is { } call)
-                call.Action = $"accept {string.Join(", ", Shown(risks).Select(risk => risk.Id))} and {call.Action}";
-            return await propose();
+                findings = ChangeFindings.Of(store.State, change, facts);
+            if ((FindRefusal(findings, change) ?? AskForConsent(findings, consent)) is { } refusal)
+                return new PassedChange(new ChangeResult { Refusal = refusal }, []);
+            RecordAccepted(change, findings.Where(finding => finding.Id.Length > 0 && consent.Accepts(finding)));
+            return new PassedChange(await propose(), WarningsOf(findings, consent));
         }
         finally
         {
@@ -59,22 +64,44 @@ internal sealed class ChangeGate(ReplicatedStore store)
         }
     }
 
+    public static IReadOnlyList<string> WarningsOf(IEnumerable<ChangeFinding> findings, Consent consent) =>
+        [.. findings.Where(finding => !consent.HasSeen(finding)).Select(finding => finding.Describe())];
+
     private static bool HasWritableMounts(PutStack? put) => put?.Spec?.Services
         .Any(service => service.Container?.Mounts.Any(mount => !mount.ReadOnly) == true) == true;
 
-    private static IEnumerable<Risk> Shown(IEnumerable<Risk> risks) => risks.Take(MaxShown);
-
-    private static Refusal? Refuse(IReadOnlyList<Risk> risks, Consent consent)
+    private static void RecordAccepted(Change change, IEnumerable<ChangeFinding> accepted)
     {
-        var open = Shown(risks.Where(risk => !consent.Accepts(risk))).ToList();
-        return open.Count == 0 ? null : new Refusal
+        var ids = string.Join(", ", accepted.Take(MaxShown).Select(finding => finding.Id));
+        if (ids.Length > 0 && change.Actor.Call is { } call)
+            call.Action = $"accept {ids} and {call.Action}";
+    }
+
+    private static Refusal? FindRefusal(IEnumerable<ChangeFinding> findings, Change change)
+    {
+        var refused = findings.Where(finding => finding.Weight == FindingWeight.Refusal).Take(MaxShown).ToList();
+        // Programs know the status INVALID_ARGUMENT for an apply with these two kinds.
+        var isInvalid = change.Operations.Any(operation => operation.PutStack is not null)
+            && refused.TrueForAll(each => each.Kind == FindingKind.NoGoodReplica
+                || each.Kind == FindingKind.DeviceOverFiles);
+        return refused.Count == 0 ? null : new Refusal
         {
-            Message = string.Join('\n', open.Select(consent.Describe)), Risks = { open.Select(risk => risk.Id) },
+            Kind = isInvalid ? RefusalKind.Invalid : default,
+            Message = string.Join('\n', refused.Select(finding => finding.Describe())),
         };
     }
 
-    // The first pass only collects the questions, so a change without any candidate asks no node.
-    private async Task<(IReadOnlyList<Risk> Risks, ChangeFacts Facts)> ExamineAsync(
+    private static Refusal? AskForConsent(IEnumerable<ChangeFinding> findings, Consent consent)
+    {
+        var open = findings.Where(consent.IsLackingFor).Take(MaxShown).ToList();
+        return open.Count == 0 ? null : new Refusal
+        {
+            Message = string.Join('\n', open.Select(consent.Describe)), Risks = { open.Select(finding => finding.Id) },
+        };
+    }
+
+    // The first pass only collects the volumes to survey, so a change without any candidate asks no node.
+    private async Task<(IReadOnlyList<ChangeFinding> Findings, ChangeFacts Facts)> ExamineAsync(
         ClusterState state, Change change, ChangeFacts facts, CancellationToken stop)
     {
         var asked = new HashSet<(string Volume, string NodeId)>();
@@ -83,9 +110,9 @@ internal sealed class ChangeGate(ReplicatedStore store)
             asked.Add((volume, nodeId));
             return null;
         }
-        var risks = ChangeFindings.Of(state, change, facts with { Survey = Collect });
+        var findings = ChangeFindings.Of(state, change, facts with { Survey = Collect });
         if (asked.Count == 0 || AskNode is null)
-            return (risks, facts);
+            return (findings, facts);
         var answers = new ConcurrentDictionary<(string Volume, string NodeId), DataSurvey>();
         async Task AskAsync(Node node, IEnumerable<string> volumes)
         {

@@ -1,23 +1,27 @@
-using Orchestrator.Model;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 
 namespace Orchestrator.Control.Calls;
 
-/// <summary>The risks that the author of a change accepts.</summary>
-internal sealed record Consent(IReadOnlyCollection<string> Ids)
+/// <summary>The findings that the author of a change accepts.</summary>
+/// <param name="Accepted">Ids of findings, and names of their kinds. Those that the change lacks do no harm.</param>
+/// <param name="Asks">True if the author is a person who answers questions.</param>
+internal sealed record Consent(IReadOnlyCollection<string> Accepted, bool Asks = false)
 {
     public static Consent None { get; } = new Consent([]);
 
     public ChangeFacts Facts { get; init; } = ChangeFacts.None;
 
-    /// <summary>Accepts further risks without their ids.</summary>
-    public Func<Risk, bool> Covers { get; init; } = _ => false;
-
     /// <summary>The command that takes --accept, if the author cannot add it to the present one.</summary>
     public string Command { get; init; } = "";
 
-    public bool Accepts(Risk risk) => Ids.Contains(risk.Id) || Covers(risk);
+    public bool Accepts(ChangeFinding finding) => HasSeen(finding) || Accepted.Contains(finding.Kind.Name);
 
-    public string Describe(Risk risk) => risk.Describe(Command.Length == 0 ? $"add --accept {risk.Id}"
-        : $"run {Command} --accept {string.Join(',', Ids.Union([risk.Id]))}");
+    public bool HasSeen(ChangeFinding finding) => finding.Id.Length > 0 && Accepted.Contains(finding.Id);
+
+    public bool IsLackingFor(ChangeFinding finding) => !Accepts(finding)
+        && (finding.Weight == FindingWeight.Risk || (finding.Weight == FindingWeight.Question && Asks));
+
+    public string Describe(ChangeFinding finding) => finding.Describe(Command.Length == 0
+        ? $"add --accept {finding.Id}" : $"run {Command} --accept {string.Join(',', Accepted.Union([finding.Id]))}");
 }

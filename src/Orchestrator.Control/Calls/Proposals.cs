@@ -27,15 +27,16 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
 
     public ChangeGate Gate { get; } = new ChangeGate(store);
 
-    /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>. It is refused if it has a risk.
+    /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>. Its findings may stop it.
     /// </summary>
     /// <param name="change">The change.</param>
     /// <param name="actor">The author of the change.</param>
     /// <param name="cancellation">Stops waiting. The change may still be applied.</param>
-    public Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation) =>
-        ProposeAsync(change, actor, Consent.None, cancellation);
+    public async Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation) =>
+        (await PassAsync(change, actor, Consent.None, cancellation)).Result;
 
-    public async Task<ChangeResult> ProposeAsync(
+    /// <summary>Proposes a change for an author who can accept its findings, and who reads its warnings.</summary>
+    public async Task<PassedChange> PassAsync(
         Change change, Actor actor, Consent consent, CancellationToken cancellation)
     {
         change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
@@ -43,10 +44,10 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         Clock.Stamp(change);
         change.DistantNetworks = Level >= FormatLevel.Second;
         if (EarlyRefusal(change) is { } refused)
-            return refused;
+            return new PassedChange(refused, []);
         return change.Operations.Any(GatedOperations.IsGated)
             ? await Gate.PassAsync(change, consent, () => SendAfterGateAsync(change, actor, cancellation), cancellation)
-            : await SendAsync(change, actor, cancellation);
+            : new PassedChange(await SendAsync(change, actor, cancellation), []);
     }
 
     /// <summary>Returns the id under which the state knows a request. Each user has ids of their own, so that nobody

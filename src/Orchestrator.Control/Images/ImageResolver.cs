@@ -5,7 +5,6 @@ using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
 
@@ -84,13 +83,11 @@ internal sealed class ImageResolver(RegistryClient registry)
         }
         if (!isRun)
             RecordedPlatforms.Link(state, spec);
-        warnings.AddRange(RecordedPlatforms.Warnings(state, spec));
-        // These checks come last, because the volumes of a service are known only after its image was read.
+        // This step comes last, because the volumes of a service are known only after its image was read.
         if (!isRun)
-            warnings.AddRange([.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec)]);
+            warnings.AddRange(OverlapWarnings.Resolve(spec));
         var errors = pulled.Zip(answers).Where(a => a.Second.Error is not null)
-            .Select(a => $"service {a.First.Name}: {a.Second.Error}")
-            .Concat(GlobalPlatforms.Errors(state, spec)).ToList();
+            .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
         return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));
     }
 

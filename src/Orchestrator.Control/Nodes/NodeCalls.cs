@@ -30,8 +30,10 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
         if (request.HasDrainDeadlineMs)
             update.DrainDeadlineMs = request.DrainDeadlineMs;
         var change = new Change { Operations = { new Operation { UpdateNode = update } } };
-        var result = await proposals.ProposeAsync(change, caller.Actor, new Consent(request.Accept), cancellation);
-        return result.Refusal is null ? new UpdateNodeResponse { Node = store.State.Nodes[node.Id] } : throw Refusals.Of(result.Refusal);
+        var consent = new Consent(request.Accept, request.Asks);
+        var (result, warnings) = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
+        return result.Refusal is not null ? throw Refusals.Of(result.Refusal)
+            : new UpdateNodeResponse { Node = store.State.Nodes[node.Id], Warnings = { warnings } };
     }
 
     public async Task<RemoveNodeResponse> RemoveAsync(

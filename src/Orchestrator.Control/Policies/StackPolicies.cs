@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Stacks;
@@ -24,18 +25,29 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
     {
         caller.Actor.Call?.Stack = request.Stack;
+        var consent = new Consent(request.Accept, request.Asks);
+        // The request gets into the log, where servers of earlier releases would not know this field.
+        request.Asks = false;
         if (request.Allow.FirstOrDefault(NeedsFifthLevel) is { } newest)
             proposals.NeedLevel(FormatLevel.Fifth, $"the permit {newest}");
         var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
         if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
             throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));
         if (request.Demands is not null)
-            return await DemandAsync(request, caller, cancellation);
+            return await DemandAsync(request, consent, caller, cancellation);
         await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { UpdatePolicy = request });
         return StatusOf(request.Stack);
     }
 
     public async Task<PolicyStatus> PlanAsync(UpdatePolicyRequest request, Caller _, CancellationToken cancellation)
+    {
+        var status = await DescribeDemandAsync(request, cancellation);
+        var findings = await proposals.Gate.FindAsync(ChangeOf(request), ChangeFacts.None, cancellation);
+        status.Warnings.Add(ChangeGate.WarningsOf(findings, Consent.None));
+        return status;
+    }
+
+    private async Task<PolicyStatus> DescribeDemandAsync(UpdatePolicyRequest request, CancellationToken cancellation)
     {
         if (request.Demands is null)
             throw Refusals.Invalid("demands is missing");
@@ -47,17 +59,16 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
         if (result.Refusal is not null)
             throw Refusals.Of(result.Refusal);
-        var plan = new DemandPlan(state, after, request.Stack);
-        return plan.FindObstacle() is { } obstacle ? throw Refusals.Precondition(obstacle) : plan.Describe();
+        return new DemandPlan(state, after, request.Stack).Describe();
     }
 
     private async Task<PolicyStatus> DemandAsync(
-        UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
+        UpdatePolicyRequest request, Consent consent, Caller caller, CancellationToken cancellation)
     {
-        var status = await PlanAsync(request, caller, cancellation);
-        var result = await proposals.ProposeAsync(
-            ChangeOf(request), caller.Actor, new Consent(request.Accept), cancellation);
-        status.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
+        var status = await DescribeDemandAsync(request, cancellation);
+        var passed = await proposals.PassAsync(ChangeOf(request), caller.Actor, consent, cancellation);
+        status.Revision = passed.Revision;
+        status.Warnings.Add(passed.Warnings);
         return status;
     }
 

@@ -21,7 +21,7 @@ internal sealed class ResolvedFiles
     {
         var path = offered.Path;
         Edits.Add(new PathEdits(path, offered.Digest.ToBase64(), decision.Stuck, decision.RemovedCount));
-        Warnings.AddRange(decision.Warnings);
+        Warnings.AddRange(decision.Warnings.Except(decision.Stuck));
         Answer.Awaited.Add(decision.Awaited);
         Answer.Missed.MergeFrom(decision.Missed);
         if (decision.Edits.Count > 0)

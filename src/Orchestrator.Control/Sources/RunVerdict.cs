@@ -2,6 +2,7 @@ using System.Net;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -51,10 +52,9 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         {
             var request = new RevertStackRequest { Stack = run.Stack, Number = run.EarlierApply };
             // The failed version must not stay because one directory cannot take its edits back.
-            var consent = new Consent([])
+            var consent = new Consent([FindingKind.StuckEdit.Name])
             {
                 Command = $"orc stack rollback {run.Stack} --to {run.EarlierApply}",
-                Covers = risk => risk.Kind == RiskKind.StuckEdit,
             };
             await parts.Stacks.RevertAsync(request, consent, CreateCaller(), stop);
             return Failure($"{reason}; the stack was rolled back to apply {run.EarlierApply}");

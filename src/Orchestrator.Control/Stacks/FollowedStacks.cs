@@ -1,7 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -30,21 +30,26 @@ internal sealed class FollowedStacks(Proposals proposals)
     /// risks that the approval accepts.</summary>
     /// <param name="unbuilt">The services whose images the apply will build.</param>
     public async Task<IReadOnlyList<PlannedAction>> PlanAsync(
-        ResolvedStack stack, IReadOnlyList<string> unbuilt, IReadOnlyList<Risk> risks, Caller caller,
+        ResolvedStack stack, IReadOnlyList<string> unbuilt, IReadOnlyList<ChangeFinding> findings, Caller caller,
         CancellationToken cancellation)
     {
         var actions = stack.Plan();
         if (FindRun(stack.State, caller) is not { State: GitRunState.Planning } run)
             return actions;
         var digests = GitRuns.DigestsIn(stack.Spec.Services.Where(service => !unbuilt.Contains(service.Name)));
-        var plan = new GitRun { Number = run.Number, Images = { digests }, Accepted = { risks.Select(r => r.Id) } };
+        var ids = findings.Select(finding => finding.Id).Where(id => id.Length > 0);
+        var plan = new GitRun { Number = run.Number, Images = { digests }, Accepted = { ids } };
         var change = new ChangeSource { Source = caller.Login!.Run.Source, Plan = plan };
         await proposals.CommitAsync(caller.Actor, cancellation, new Operation { ChangeSource = change });
         return [.. actions.Select(each => each.Kind == "service" && unbuilt.Contains(each.Name) ? Built(each) : each)];
     }
 
-    public static string DescribeInPlan(Risk risk, Caller caller) =>
-        caller.Login?.Run is null ? Consent.None.Describe(risk) : risk.Describe("approve this plan");
+    public static string DescribeInPlan(ChangeFinding finding, Caller caller)
+    {
+        if (finding.Weight != FindingWeight.Risk)
+            return finding.Describe();
+        return caller.Login?.Run is null ? Consent.None.Describe(finding) : finding.Describe("approve this plan");
+    }
 
     /// <summary>Returns the stack, with a warning for a person whose apply will not last.</summary>
     /// <exception cref="Grpc.Core.RpcException">A run would do harm that needs the word of a person.</exception>
@@ -57,7 +62,7 @@ internal sealed class FollowedStacks(Proposals proposals)
             return CheckHarm(stack, run);
         var warning = $"stack {name} follows the source {source.Name}, so its next commit "
             + $"{(source.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
-        return stack with { Warnings = [.. stack.Warnings, warning, .. GitRuns.FindComing(stack.State, name)] };
+        return stack.Remark(FindingKind.GitSource, [warning, .. GitRuns.FindComing(stack.State, name)]);
     }
 
     public static StackHome HomeOf(ClusterState state, string stack) =>
@@ -90,6 +95,7 @@ internal sealed class FollowedStacks(Proposals proposals)
                 $"the commit would remove all services; if that is intended, run {command} --force");
         // Earlier format levels cannot record the risks of a plan.
         var acceptsAll = run.IsForced || (run.ApprovedBy.Length > 0 && stack.State.FormatLevel < FormatLevel.Fifth);
-        return stack with { Consent = new Consent(run.Accepted) { Command = command, Covers = _ => acceptsAll } };
+        var kinds = acceptsAll ? FindingKind.All.Select(kind => kind.Name) : [];
+        return stack with { Consent = new Consent([.. run.Accepted, .. kinds]) { Command = command } };
     }
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -10,8 +11,7 @@ namespace Orchestrator.Control.Stacks;
 /// <param name="State">The state against which it was checked.</param>
 /// <param name="Contents">The encrypted secrets and files that the state lacks.</param>
 internal sealed record ResolvedStack(
-    StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, IReadOnlyList<string> Warnings,
-    ProjectAnswer Files)
+    StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, ProjectAnswer Files)
 {
     private const int UnsetMost = 500, NameLengthMost = 200;
 
@@ -66,6 +66,9 @@ internal sealed record ResolvedStack(
         var isRecorded = (!IsEdit || TextVersion.Length > 0) && State.FormatLevel >= FormatLevel.Fifth;
         return this with { Facts = Facts with { Unset = unset }, Project = isRecorded ? record : null };
     }
+
+    public ResolvedStack Remark(FindingKind kind, IEnumerable<string> sentences) =>
+        this with { Facts = Facts with { Remarks = [.. Facts.Remarks, .. ChangeFinding.NotesOf(kind, sentences)] } };
 
     public ResolvedStack Keep(Secret? text) => text is null ? this : this with
     {

@@ -51,6 +51,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             confinement.CheckService(start.Spec);
             if (start.Spec.Container.ImageDigest.Length == 0)
                 warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
+            warnings = [.. warnings, .. RecordedPlatforms.Warnings(store.State, whole).Select(note => note.Describe())];
             confinement.CheckService(start.Spec);
         }
         var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };

@@ -7,8 +7,6 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Restoring;
-using Orchestrator.Model.Checks;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -39,15 +37,13 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         if (request.Replicas is < 0 or > ReplicasMax)
             throw Refusals.Invalid($"service {request.Service}: {request.Replicas} replicas; expected 0 to {ReplicasMax}");
         var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
-        if (ScaleObstacles.Find(store.State, service, request.Replicas) is { } obstacle)
-            throw Refusals.Precondition(obstacle);
-        if (DatabaseFiles.FindSecondServer(service, new(service.Spec) { Replicas = request.Replicas }) is { } problem)
-            throw Refusals.Precondition($"{problem}; {DatabaseFiles.Remedy}");
         if (request.Replicas > service.Spec.Replicas)
             new Confinement(caller, store.State, null).CheckStart(service.Id);
         var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };
-        var result = await proposals.ProposeAsync(scale, request.RequestId, caller.Actor, cancellation);
-        return result.Refusal is null ? new ScaleServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+        var change = new Change { RequestId = request.RequestId, Operations = { scale } };
+        var consent = new Consent(request.Accept, request.Asks);
+        var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
+        return new ScaleServiceResponse { Revision = passed.Revision, Warnings = { passed.Warnings } };
     }
 
     public async Task<WakeServiceResponse> WakeAsync(
@@ -93,10 +89,13 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         else if (request.Verb is not RolloutVerb.RolloutPause)
             new Confinement(caller, store.State, null).CheckStart(id);
         var change = new Change { RequestId = request.RequestId, Operations = { steer } };
-        var result = await proposals.ProposeAsync(change, caller.Actor, new Consent(request.Accept), cancellation);
-        return result.Refusal is null
-            ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }
-            : throw Refusals.Of(result.Refusal);
+        var consent = new Consent(request.Accept, request.Asks);
+        var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
+        return new SteerRolloutResponse
+        {
+            Revision = passed.Revision, Service = store.State.Services.GetValueOrDefault(id),
+            Warnings = { passed.Warnings },
+        };
     }
 
     // Servers of earlier releases would ignore the field, so the leader alone compares until all of them know it.

@@ -3,6 +3,7 @@ using Orchestrator.Control.Images;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
@@ -33,22 +34,19 @@ internal sealed class StackCalls(
         var stack = await resolver.ResolveAsync(
             request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = (stack with { IsEdit = request.KeepsStored }).With(request.Project);
-        var trial = new Change { Operations = { new Operation { PutStack = PutOf(stack, caller) } } };
-        var risks = await proposals.Gate.FindAsync(trial, stack.Facts, cancellation);
+        var put = new Operation { PutStack = PutOf(stack, caller) };
+        var trial = new Change { NowMs = proposals.NowMs, Operations = { put } };
+        var findings = await proposals.Gate.FindAsync(trial, stack.Facts, cancellation);
         var followed = new FollowedStacks(proposals);
-        var actions = await followed.PlanAsync(stack, request.Unbuilt, risks, caller, cancellation);
+        var actions = await followed.PlanAsync(stack, request.Unbuilt, findings, caller, cancellation);
         var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
         return new()
         {
-            Resolved = stack.Spec, Actions = { actions }, Files = stack.Files, Risks = { risks },
-            Preview = stack.PlannedPreview,
-            Warnings =
-            {
-                stack.Warnings.Where(warning => risks.All(risk => risk.Problem != warning)),
-                risks.Select(risk => FollowedStacks.DescribeInPlan(risk, caller)),
-            },
+            Resolved = stack.Spec, Actions = { actions }, Files = stack.Files, Preview = stack.PlannedPreview,
+            Risks = { findings.Where(each => each.Weight == FindingWeight.Risk).Select(each => each.ToRisk()) },
+            Warnings = { findings.Select(finding => FollowedStacks.DescribeInPlan(finding, caller)) },
             Revision = StackEdits.RevisionOf(stack.State, stack.Spec.Name),
             Images =
             {
@@ -77,7 +75,7 @@ internal sealed class StackCalls(
         stack = stack with
         {
             Way = way,
-            Consent = new Consent(request.Accept),
+            Consent = new Consent(request.Accept, request.Asks),
             IsEdit = request.KeepsStored,
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : null,
         };
@@ -94,7 +92,7 @@ internal sealed class StackCalls(
 
     public Task<ApplyStackResponse> RevertAsync(
         RevertStackRequest request, Caller caller, CancellationToken cancellation) =>
-        RevertAsync(request, new Consent(request.Accept), caller, cancellation);
+        RevertAsync(request, new Consent(request.Accept, request.Asks), caller, cancellation);
 
     public async Task<ApplyStackResponse> RevertAsync(
         RevertStackRequest request, Consent consent, Caller caller, CancellationToken cancellation)
@@ -117,11 +115,13 @@ internal sealed class StackCalls(
         confinement.Check(spec);
         StackResolver.Validate(spec, state);
         var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec))
-            .Concat(EarlierApplies.FindOpenedRoutes(state, spec)).Concat(GitRuns.FindComing(state, spec.Name));
-        var stack = new ResolvedStack(spec, state, [], [.. warnings], new())
+            .Concat(EarlierApplies.FindOpenedRoutes(state, spec));
+        var stack = new ResolvedStack(spec, state, [], new())
         {
             Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,
         };
+        stack = stack.Remark(FindingKind.Rollback, warnings)
+            .Remark(FindingKind.GitSource, GitRuns.FindComing(state, spec.Name));
         return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
 
@@ -178,10 +178,10 @@ internal sealed class StackCalls(
             RequestId = requestId, Operations = { new Operation { PutStack = PutOf(stack, caller) }, made },
         };
         var consent = stack.Consent with { Facts = stack.Facts };
-        var result = await proposals.ProposeAsync(change, caller.Actor, consent, cancellation);
-        return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
+        var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
+        return new()
         {
-            Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
+            Revision = passed.Revision, Actions = { actions }, Warnings = { passed.Warnings }, Files = stack.Files,
             Resolved = StackDemands.Raise(
                 store.State, UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts)),
             Preview = store.State.Stacks.GetValueOrDefault(stack.Spec.Name) is { Preview: not null } preview

@@ -3,6 +3,7 @@ using Orchestrator.Control.Images;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
@@ -53,7 +54,7 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         var part = await resolver.ResolveAsync(
             StackMerge.Extract(merged, sent), null, ImageHints.None, caller, stop, isPart: true);
         return new(
-            part with { Warnings = [.. ports, .. part.Warnings], Parts = StackMerge.NamesOf(sent) },
+            part.Remark(FindingKind.Ports, ports) with { Parts = StackMerge.NamesOf(sent) },
             RevisionOf(state, sent.Name));
     }
 
@@ -63,8 +64,6 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         if (!resolved.Fits(state))
             throw Refusals.Precondition($"update out of sequence: stack {spec.Name} has changed meanwhile; try again");
         CheckServices(request, state);
-        if (LabelChecks.FindSharedMiddleware(state, spec) is { } problem)
-            throw Refusals.Precondition(problem);
         if (request.KeepsVersions)
             StackMerge.KeepVersions(state, spec);
         var whole = StackMerge.Add(state, spec);

@@ -8,18 +8,16 @@ using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
-using Orchestrator.Model.Checks;
-using Orchestrator.Model.Routes;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
-using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
@@ -43,10 +41,14 @@ internal sealed class StackResolver(
         offer = preview is null ? offer : PreviewMounts.Reduce(offer);
         var rewritten = preview?.Rewrite(sent, hints.Built, isPart, offer);
         var spec = Accept(rewritten ?? sent, offer, hints, stored, caller, preview);
-        List<string> warnings = [.. preview?.Warnings ?? [], .. FreePorts.Choose(spec, store.State)];
+        List<ChangeFinding> remarks = [];
+        void Remark(FindingKind kind, IEnumerable<string> texts) =>
+            remarks.AddRange(ChangeFinding.NotesOf(kind, texts));
+        Remark(FindingKind.Preview, preview?.Warnings ?? []);
+        Remark(FindingKind.Ports, FreePorts.Choose(spec, store.State));
         Validate(preview is null ? spec : PreviewMounts.WithoutOffered(spec, offer), store.State);
         hints = hints with { Kept = stored.FindImages(spec) };
-        warnings.AddRange(await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
+        Remark(FindingKind.Images, await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
         LevelRules.Reduce(spec, state.FormatLevel);
@@ -55,35 +57,30 @@ internal sealed class StackResolver(
         var contents = StackSecrets.Seal(
             spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
         RefuseAny(stored.KeepVersions(spec, state));
-        warnings.AddRange(CheckRoutes(spec, state, contents));
-        if (hints.KeepsStored && state.Services.Values.Any(service => service.Stack == spec.Name && service.Stopped))
-            warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
-        warnings.AddRange([.. StandbyRules.Warnings(spec, state), .. IsolationFindings.Warnings(state, spec)]);
+        Remark(FindingKind.Routes, CheckRoutes(spec, state, contents));
+        Remark(FindingKind.Ports, leader.Current?.Sessions.Machines.TakenPortsOf(spec, state) ?? []);
         var confinement = Confine(caller, state, spec, hints);
         var (shared, copies) = (confinement.FindSharedPaths(spec), TextOffer.FindCopies(offer));
         bool MayReadOnNodes(string path) =>
             preview is null && !copies.Contains(path) && (confinement.MayReadOnNodes(path) || shared.Contains(path));
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
-        warnings.AddRange([.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
+        Remark(FindingKind.StoredValues, [.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
         PrivateFiles.KeepMoved(state, spec);
         if (hints.KeepsStored || offer is { Paths.Count: > 0 })
             PrivateFiles.Move(spec, MayReadOnNodes, confinement.FindUntouched(spec));
         RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));
         confinement.Check(spec);
-        // A spec equals the stored one only when its mounts have their files.
-        RefuseAny([.. ScaleObstacles.Of(state, spec), .. DeviceVolumes.Errors(state, spec)]);
-        warnings.AddRange([.. ImportChecks.Of(state, spec), .. LabelChecks.Of(state, spec)]);
-        warnings.AddRange([.. OutageChecks.Of(state, spec), .. DeviceVolumes.Warnings(spec)]);
-        return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
+        Remark(FindingKind.ProjectFiles, project.Warnings);
+        return new(spec, state, [.. contents, .. project.Contents], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
             PlannedPreview = preview?.Describe(spec), HomePermits = confinement.Given,
             Facts = new ChangeFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
-                EmptiedSecrets = StackSecrets.FindEmptied(spec, contents, state, key),
+                EmptiedSecrets = StackSecrets.FindEmptied(spec, contents, state, key), Remarks = remarks,
             },
         };
     }
@@ -139,11 +136,7 @@ internal sealed class StackResolver(
         OptionSecrets.Check(spec, Open);
         if (AcmeSettings.Of(state).ErrorFor(spec) is { } error)
             throw Refusals.Precondition(error);
-        return
-        [
-            .. RouteCertificates.Check(spec, Open, TimeProvider.System.GetUtcNow()),
-            .. leader.Current?.Sessions.Machines.TakenPortsOf(spec, state) ?? [], .. AuthServices.Warnings(state, spec),
-        ];
+        return RouteCertificates.Check(spec, Open, TimeProvider.System.GetUtcNow());
 
         byte[] Open(string version) =>
             key().Open(contents.FirstOrDefault(s => s.Version == version) ?? state.Secrets[version])

@@ -46,7 +46,10 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var to = Target(volume, request.To);
         if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
             throw Refusals.Precondition(doubt.ToString());
-        await CheckRisksAsync(volume.Name, from, to, new Consent(request.Accept), stop.Token);
+        var consent = new Consent(request.Accept, request.Asks);
+        var findings = await proposals.Gate.CheckAsync(TrialOfMove(volume.Name, from, to), consent, stop.Token);
+        foreach (var warning in ChangeGate.WarningsOf(findings, consent))
+            await responses.WriteAsync(new VolumeProgress { Warning = warning }, stop.Token);
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
             return;
@@ -146,12 +149,12 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     }
 
     // The replicas that follow the volume may leave other ones behind, which have no name.
-    private Task CheckRisksAsync(string volume, Node from, Node to, Consent consent, CancellationToken cancellation)
+    private static Change TrialOfMove(string volume, Node from, Node to)
     {
         var hold = new HoldVolume { Name = volume, NodeId = from.Id, Reason = "is being moved", Stop = true };
         var move = new ReleaseVolume { Name = volume, NodeId = from.Id, MovedTo = to.Id, Arrival = "trial" };
         Operation[] operations = [new Operation { HoldVolume = hold }, new Operation { ReleaseVolume = move }];
-        return proposals.Gate.CheckAsync(new Change { Operations = { operations } }, consent, cancellation);
+        return new Change { Operations = { operations } };
     }
 
     private Task<VolumeHold> HoldAsync(

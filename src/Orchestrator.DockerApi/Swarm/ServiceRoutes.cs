@@ -84,13 +84,15 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
                 StatusCode.FailedPrecondition, $"service {ClusterCalls.IdOf(service)} does not have a previous spec");
         var warnings = rollsBack ? [] : await ChangeAsync(call, cluster, body, service);
         if (rollsBack || (isForced && (await cluster.FindServiceAsync(call.Name)).Service.Version == service.Version))
-            await cluster.Api.SteerRolloutAsync(
-                new SteerRolloutRequest
-                {
-                    Service = service.Id, Verb = rollsBack ? RolloutVerb.RolloutUndo : RolloutVerb.RolloutRestart,
-                    Accept = { RiskLabel.Read(service.Spec.Labels) },
-                },
-                cluster.Options);
+        {
+            var steer = new SteerRolloutRequest
+            {
+                Service = service.Id, Verb = rollsBack ? RolloutVerb.RolloutUndo : RolloutVerb.RolloutRestart,
+                Accept = { RiskLabel.Read(service.Spec.Labels) },
+            };
+            var answer = await cluster.Api.SteerRolloutAsync(steer, cluster.Options);
+            warnings = rollsBack ? Json.List(answer.Warnings) : warnings;
+        }
         await call.AnswerAsync(Json.One("Warnings", warnings));
     }
 

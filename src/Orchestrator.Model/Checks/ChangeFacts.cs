@@ -1,3 +1,5 @@
+using Orchestrator.Model.Findings;
+
 namespace Orchestrator.Model.Checks;
 
 /// <summary>The facts about a change that only the client or the nodes know.</summary>
@@ -7,6 +9,9 @@ public sealed record ChangeFacts
     public const string PartSeparator = "//";
 
     public static ChangeFacts None { get; } = new ChangeFacts();
+
+    /// <summary>The notes that have come up while images, ports, secrets and files were resolved.</summary>
+    public IReadOnlyList<ChangeFinding> Remarks { get; init; } = [];
 
     public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];
 

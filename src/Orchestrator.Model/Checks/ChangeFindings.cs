@@ -1,26 +1,58 @@
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Findings;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Lists the consequences of a change that a person must accept. It compares the states before and after the
-/// change, so the result does not depend on the way by which the change has come.</summary>
+/// <summary>Lists all findings of a change. It compares the states before and after the change, so the result does not
+/// depend on the way by which the change has come.</summary>
 public static class ChangeFindings
 {
-    /// <summary>A change that the state would refuse has no risks.</summary>
-    public static IReadOnlyList<Risk> Of(ClusterState state, Change change, ChangeFacts facts)
+    /// <summary>Returns the lightest findings first. A change that the state refuses has only the remarks.</summary>
+    public static IReadOnlyList<ChangeFinding> Of(ClusterState state, Change change, ChangeFacts facts)
     {
         var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
-        if (result.Refusal is not null)
-            return [];
-        var records = WrittenData.Index(state);
-        IEnumerable<Risk> OfStack(StackChange stack) =>
+        var found = result.Refusal is null ? facts.Remarks.Concat(Compare(state, after, change, facts)) : facts.Remarks;
+        return
+        [
+            .. found.GroupBy(finding => finding.Id.Length > 0 ? finding.Id : finding.Describe())
+                .Select(same => same.MaxBy(finding => finding.Weight)!).OrderBy(finding => finding.Weight),
+        ];
+    }
+
+    private static IEnumerable<ChangeFinding> Compare(
+        ClusterState before, ClusterState after, Change change, ChangeFacts facts)
+    {
+        var records = WrittenData.Index(before);
+        var stacks = StackChange.All(before, after, change).ToList();
+        var demand = change.Operations.Select(operation => operation.ChangeAccounts?.UpdatePolicy)
+            .FirstOrDefault(request => request?.Demands is not null);
+        return
+        [
+            .. demand is null ? stacks.SelectMany(stack => new SpecChecks(stack).Find())
+                : new DemandPlan(before, after, demand.Stack).ListFindings(),
+            .. change.Operations.Select(operation => OfScale(before, operation.ScaleService)).OfType<ChangeFinding>(),
+            .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
+            .. new UnnamedChecks(before, after, facts).Find(records),
+        ];
+    }
+
+    private static ChangeFinding? OfScale(ClusterState state, ScaleService? scale) =>
+        scale is null || state.Services.GetValueOrDefault(scale.ServiceId) is not { } service ? null
+            : ScaleObstacles.Find(state, service, scale.Replicas);
+
+    // The data of a preview is a copy that ends with it, so nothing there needs a consent.
+    private static IEnumerable<ChangeFinding> OfData(
+        StackChange stack, ClusterState after, ILookup<string, WrittenData> records, ChangeFacts facts)
+    {
+        if (PreviewNames.IsPreview(stack.Name))
+            return ChangeFinding.NotesOf(FindingKind.ProjectFiles, facts.Edits.SelectMany(edits => edits.Stuck));
+        return
         [
             .. new MountChecks(stack, records, facts).Find(), .. new WriterChecks(stack, after, records, facts).Find(),
             .. new ValueChecks(stack, facts).Find(), .. new FileChecks(stack, records, facts).Find(),
         ];
-        var risks = StackChange.All(state, after, change).SelectMany(OfStack)
-            .Concat(new UnnamedChecks(state, after, facts).Find(records));
-        return [.. risks.DistinctBy(risk => risk.Id)];
     }
 }

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Findings;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -7,17 +9,20 @@ namespace Orchestrator.Model.Checks;
 /// Users of Docker also reach a second local disk that way.</summary>
 public static class DeviceVolumes
 {
-    public static IEnumerable<string> Warnings(StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Warnings(StackSpec stack) =>
         from spec in stack.Services
         from mount in spec.Container.Mounts
         where spec.Mode != ServiceMode.Global && mount is { ReadOnly: false, Ephemeral: false }
         let device = mount.DriverOptions.GetValueOrDefault("device", "")
         where device is ['/', not '/', ..]
-        select $"service {spec.Name}: volume {mount.Source} has driver_opts, so it gets no backups, and its replicas "
-            + "can start on another node without its data; unless all nodes share it, mount its directory by its path";
+        select new ChangeFinding(
+            FindingKind.Volumes, mount.Source,
+            $"service {spec.Name}: volume {mount.Source} has driver_opts, so it gets no backups, and its replicas can "
+            + "start on another node without its data",
+            "unless all nodes share it, mount its directory by its path");
 
     /// <summary>A node refuses such a mount only after the old replica has stopped.</summary>
-    public static IEnumerable<string> Errors(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Errors(ClusterState state, StackSpec stack) =>
         from spec in stack.Services
         from mount in spec.Container.Mounts
         where mount.DriverOptions.Count > 0
@@ -25,6 +30,8 @@ public static class DeviceVolumes
         where state.Volumes.GetValueOrDefault(name)?.Copies.Any(copy => copy.Filled) == true
             && SentMounts.Current(state, stack.Name)
                 .Any(old => old.DriverOptions.Count == 0 && VolumeNames.Of(stack.Name, old) == name)
-        select $"service {spec.Name}: volume {mount.Source} cannot get driver_opts, because a node has its files; give "
-            + $"it another name, or copy it to a directory with `orc volume rename {name} PATH --stop`";
+        select new ChangeFinding(
+            FindingKind.DeviceOverFiles, name,
+            $"service {spec.Name}: volume {mount.Source} cannot get driver_opts, because a node has its files",
+            $"give it another name, or copy it to a directory with `orc volume rename {name} PATH --stop`");
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 
@@ -9,19 +10,19 @@ internal sealed class FileChecks(StackChange stack, ILookup<string, WrittenData>
 {
     private const string SendNothing = "add x-orc-send: false to the mount if the node's files are the right ones";
 
-    public IEnumerable<Risk> Find() => stack.IsReturn ? stack.Services.SelectMany(OfReturn)
+    public IEnumerable<ChangeFinding> Find() => stack.IsReturn ? stack.Services.SelectMany(OfReturn)
         : facts.Edits.SelectMany(edits => Stuck(edits).Concat(Deleted(edits)));
 
-    private IEnumerable<Risk> Stuck(PathEdits edits) => edits.Stuck.Select(problem =>
-        stack.Create(RiskKind.StuckEdit, "", edits.Path, problem, SendNothing).Identify(edits.Version));
+    private IEnumerable<ChangeFinding> Stuck(PathEdits edits) => edits.Stuck.Select(problem =>
+        stack.Create(FindingKind.StuckEdit, "", edits.Path, problem, SendNothing).Identify(edits.Version));
 
     // People delete their own files on purpose. Another checkout may lack files only because Git ignores them.
-    private IEnumerable<Risk> Deleted(PathEdits edits) =>
+    private IEnumerable<ChangeFinding> Deleted(PathEdits edits) =>
         from user in stack.State.Stacks.GetValueOrDefault(stack.Name) is { } found && edits.RemovedCount > 0
             ? SendersOf(found, edits.Path) : []
         where user.Length > 0 && user != stack.Put?.AppliedBy
         select stack.Create(
-            RiskKind.DeletedFiles, "", edits.Path,
+            FindingKind.DeletedFiles, "", edits.Path,
             $"the apply would delete {edits.RemovedCount} of the files in {edits.Path}, which the last apply of "
             + $"{user} had",
             $"add the files to this project, or {SendNothing}").Identify(edits.Version);
@@ -41,7 +42,7 @@ internal sealed class FileChecks(StackChange stack, ILookup<string, WrittenData>
         .SelectMany(service => service.Container.Mounts).FirstOrDefault(mount => mount.Files?.Path == path)
         ?.Files.Version;
 
-    private IEnumerable<Risk> OfReturn(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfReturn(ServiceChange service) =>
         from mount in service.After.Container.Mounts
         where mount.Files is { Delivery: Delivery.WritableDirectory } && service.Before?.Spec.Container.Mounts
             .Any(now => now.Source == mount.Source && now.Files is not null && !now.Files.Equals(mount.Files)) == true
@@ -49,7 +50,7 @@ internal sealed class FileChecks(StackChange stack, ILookup<string, WrittenData>
         where data.Volume.Name == DataPaths.Of(mount)
             && facts.Survey(mount.Files.Path, data.Copy.NodeId)?.IsData == true
         select stack.Create(
-            RiskKind.StuckEdit, service.After.Name, mount.Files.Path,
+            FindingKind.StuckEdit, service.After.Name, mount.Files.Path,
             $"service {service.After.Name} would not get its earlier files in {mount.Files.Path}, because a container "
             + $"has changed one of them on {FindingText.HostnameOf(stack.State, data.Copy)}",
             $"copy them with orc cp; orc volume replaced {mount.Files.Path} lists those that an apply has deleted")

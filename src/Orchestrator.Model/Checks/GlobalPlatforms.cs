@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -10,16 +11,19 @@ namespace Orchestrator.Model.Checks;
 public static class GlobalPlatforms
 {
     /// <summary>Returns an error for each such service of a stack, whose platforms are recorded.</summary>
-    public static IEnumerable<string> Errors(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Errors(ClusterState state, StackSpec stack) =>
         from spec in stack.Services
         where spec is { Mode: ServiceMode.Global, ImagePlatforms.Count: > 0 }
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
         where known?.Spec.Container.ImageDigest != spec.Container.ImageDigest
         let lost = LostNodes(state, spec, known)
         where lost.Count > 0
-        select $"service {spec.Name}: node {lost[0].Hostname} cannot run the image {spec.Container.Image}, which is "
-            + $"{SpecPlatforms.Describe(spec.ImagePlatforms)}; use an image that is also for "
-            + $"{SpecPlatforms.Of(lost[0])}, or limit the global service with `platform:`";
+        select new ChangeFinding(
+            FindingKind.LostPlatform, spec.Name,
+            $"service {spec.Name}: node {lost[0].Hostname} cannot run the image {spec.Container.Image}, which is "
+            + SpecPlatforms.Describe(spec.ImagePlatforms),
+            $"use an image that is also for {SpecPlatforms.Of(lost[0])}, or limit the global service with "
+            + "`platform:`");
 
     // A node that is away does not count, because `build:` cannot build for it.
     private static List<Node> LostNodes(ClusterState state, ServiceSpec spec, Service? known)

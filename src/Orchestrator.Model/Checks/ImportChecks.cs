@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -8,13 +9,16 @@ namespace Orchestrator.Model.Checks;
 /// because it may correct a health check that can never pass.</summary>
 public static class ImportChecks
 {
-    public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Of(ClusterState state, StackSpec stack) =>
         from spec in StackDemands.Raise(state, stack).Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
         where known is not null
         let replica = state.ReplicasOf(known.Id).All
             .FirstOrDefault(r => r.Desired == DesiredState.DesiredRunning && r.MayBeImporting())
         where replica is not null && SpecDifference.ReplacesReplicas(known.Spec, spec, state.FormatLevel)
-        select $"service {spec.Name}: this change stops {ReplicaText.Name(replica)}, which writes data and was never "
-            + $"healthy, so an import or a migration may stay incomplete; `orc logs {known.Id}` shows what it does";
+        select new ChangeFinding(
+            FindingKind.StoppedImport, spec.Name,
+            $"service {spec.Name}: this change stops {ReplicaText.Name(replica)}, which writes data and was never "
+            + "healthy, so an import or a migration may stay incomplete",
+            $"`orc logs {known.Id}` shows what it does");
 }

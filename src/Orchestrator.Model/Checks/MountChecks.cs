@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -25,8 +26,8 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
             ? $"{risk.Problem}; `orc rollout undo {service.Id}` lets you decide" : null;
     }
 
-    public IEnumerable<Risk> Find() => stack.Services.SelectMany(
-        service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)))
+    public IEnumerable<ChangeFinding> Find() => stack.Services.SelectMany(
+        service => Partings(service).Concat(Successions(service)).SelectMany(FindingsOf).Concat(OfDevices(service)))
         .Concat(stack.IsReturn ? [] : stack.Services.SelectMany(each => OfInnerMounts(each).Concat(OfLayout(each))))
         .Concat(OfBackupCommands());
 
@@ -82,7 +83,7 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
 
     private List<MountedData> MountsOf(ServiceSpec spec, int slot) => MountedData.Of(stack.Name, spec, slot);
 
-    private IEnumerable<Risk> RisksOf(Parting parting)
+    private IEnumerable<ChangeFinding> FindingsOf(Parting parting)
     {
         var text = new PartingText(stack, parting, IsStillMounted(parting.Data));
         if (!parting.IsContinued(State) && !facts.IsEmpty(parting.Data.Volume.Name, parting.Data.Copy))
@@ -91,7 +92,7 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
             yield return text.NoBackups();
     }
 
-    private IEnumerable<Risk> OfInnerMounts(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfInnerMounts(ServiceChange service) =>
         from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []
         let now = MountsOf(service.After, data.Slot)
         where data.IsMounted && data.Mount.Detail.Length == 0 && now.Contains(data.Mount)
@@ -101,13 +102,13 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
         where next.Volume != $"{data.Volume.Name}/{part}"
             && !facts.IsEmpty(data.Volume.Name + ChangeFacts.PartSeparator + part, data.Copy)
         select stack.Create(
-            RiskKind.OtherData, service.After.Name, data.Volume.Name,
+            FindingKind.OtherData, service.After.Name, data.Volume.Name,
             $"service {service.After.Name} would no longer see its files in {next.Target}, because {next.Describe()} "
             + $"would hide that part of {data.Mount.Describe()}",
             "to keep the data, undo this change, or copy the files first").Identify(next.Target);
 
     // A program that keeps its data one directory higher than before finds none there, and begins empty.
-    private IEnumerable<Risk> OfLayout(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfLayout(ServiceChange service) =>
         from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []
         let known = MountsOf(service.Before!.Spec, data.Slot).Select(mount => mount.Target)
         from next in MountsOf(service.After, data.Slot).ExceptBy(known, mount => mount.Target)
@@ -115,25 +116,25 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
         where next.HasFilesOf(data.Mount) || VolumeNames.IsOfSlot(next.Volume)
         where !facts.IsEmpty(data.Volume.Name, data.Copy)
         select stack.Create(
-            RiskKind.OtherData, service.After.Name, data.Volume.Name,
+            FindingKind.OtherData, service.After.Name, data.Volume.Name,
             $"service {service.After.Name} has written to {data.Mount.Target}, but would keep its data in "
             + $"{next.Target}, where it may begin empty",
             "first convert the files as the notes of its image say").Identify(next.Target);
 
-    private IEnumerable<Risk> OfBackupCommands() =>
+    private IEnumerable<ChangeFinding> OfBackupCommands() =>
         from old in stack.IsReturn ? [] : stack.Leaving.ExceptBy(stack.Staying.Select(spec => spec.Name), s => s.Name)
         from schedule in State.Cluster?.VolumeSchedules ?? []
         where (schedule.Service == old.Name || schedule.Service == old.Id)
             && schedule.Before.Count + schedule.After.Count > 0
         from next in stack.Staying.Where(spec => MountsOf(spec, 1).Exists(m => m.Volume == schedule.Volume)).Take(1)
         select stack.Create(
-            RiskKind.NoBackups, next.Name, schedule.Volume,
+            FindingKind.NoBackups, next.Name, schedule.Volume,
             $"the backups of {MountedData.Describe(schedule.Volume)} would fail, because their commands run in service "
             + old.Name,
             "after the apply, repeat orc volume backup schedule with another --service").Identify(old.Name);
 
     // A volume with a device has no record, so only a replica that has started tells that it may have data.
-    private IEnumerable<Risk> OfDevices(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfDevices(ServiceChange service) =>
         from old in service.Before is { } before && HasStarted(before) ? before.Spec.Container.Mounts : []
         where old is { ReadOnly: false, DriverOptions.Count: > 0 }
             && old.DriverOptions.GetValueOrDefault("type") != "tmpfs"
@@ -141,7 +142,7 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
         let next = MountsOf(service.After, 1).Find(mount => mount.Target == data?.Target)
         where next is not null && next.Detail != data.Detail
         select stack.Create(
-            RiskKind.OtherData, service.After.Name, data.Volume,
+            FindingKind.OtherData, service.After.Name, data.Volume,
             $"service {service.After.Name} would no longer see its data in {data.Describe()}, because it would mount "
             + next.Describe(),
             "to keep the data, undo this change, or copy the files first").Identify(next.Describe());

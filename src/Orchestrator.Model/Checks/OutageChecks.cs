@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -7,13 +8,13 @@ namespace Orchestrator.Model.Checks;
 /// <summary>Warns of changes that take effect before the rollout, and so cut off replicas that serve.</summary>
 public static class OutageChecks
 {
-    public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Of(ClusterState state, StackSpec stack) =>
         from spec in stack.Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
         where known is not null && state.ReplicasOf(known.Id).All.Any(replica => replica.IsServing())
         let warning = OfConstraints(state, spec) ?? OfTraffic(known.Spec, spec) ?? OfSharedNetwork(state, known, spec)
         where warning is not null
-        select $"service {spec.Name} {warning}";
+        select new ChangeFinding(FindingKind.Outage, spec.Name, $"service {spec.Name} {warning}");
 
     private static string? OfConstraints(ClusterState state, ServiceSpec spec) =>
         state.Nodes.Values.Any(node => NodeRules.Allows(new Service { Spec = spec }, node, state.Cluster)) ? null

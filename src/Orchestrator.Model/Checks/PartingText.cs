@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
@@ -14,17 +15,17 @@ internal sealed class PartingText(StackChange stack, Parting parting, bool isSti
 
     private string Described => (Old with { Volume = parting.Data.Volume.PresentName() }).Describe();
 
-    public Risk OtherData() =>
-        Create(RiskKind.OtherData, $"service {parting.Service} {Loss()} on {Node}{Cause()}", Remedy());
+    public ChangeFinding OtherData() =>
+        Create(FindingKind.OtherData, $"service {parting.Service} {Loss()} on {Node}{Cause()}", Remedy());
 
-    public Risk NoBackups() => Create(
-        RiskKind.NoBackups,
+    public ChangeFinding NoBackups() => Create(
+        FindingKind.NoBackups,
         $"service {parting.Service} would have no backups, because the schedule saves {Described}, and not "
         + parting.Next!.Describe(),
         CanRename(parting.Next) ? "a rename of the volume takes its backups along"
             : "schedule backups of the new one with orc volume backup schedule, as soon as it exists");
 
-    private Risk Create(RiskKind kind, string problem, string remedy) =>
+    private ChangeFinding Create(FindingKind kind, string problem, string remedy) =>
         stack.Create(kind, parting.Service, Old.Volume, problem, remedy)
             .Identify($"{parting.Data.Copy.NodeId} {parting.Next?.Describe()}");
 

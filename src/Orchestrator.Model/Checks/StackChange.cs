@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Checks;
@@ -19,7 +20,6 @@ internal sealed record StackChange(
     /// <summary>The apply, if the change has one for this stack.</summary>
     public PutStack? Put { get; init; }
 
-    /// <summary>Previews are left out, because their data is a copy that ends with them.</summary>
     public static IEnumerable<StackChange> All(ClusterState before, ClusterState after, Change change)
     {
         var touched = after.Services.Values.Where(service => service.Revision == after.Revision && service.Run is null)
@@ -30,7 +30,6 @@ internal sealed record StackChange(
             .Where(service => service.Removing && !PreviewNames.IsPreview(service.Stack))
             .Select(service => Present(before, service.Id)).OfType<Service>().ToList();
         return from name in touched.Select(services => services.Key).Union(puts.Select(put => put.Spec.Name))
-               where !PreviewNames.IsPreview(name)
                let put = puts.Find(each => each.Spec.Name == name)
                let edited = touched[name].Where(service => !service.Removing)
                    .Select(service => new ServiceChange(Present(before, service.Id), service.Spec))
@@ -45,10 +44,8 @@ internal sealed record StackChange(
     public static IEnumerable<Service> ServicesOf(ClusterState state, string stack) =>
         state.Services.Values.Where(service => service.Stack == stack && service is { Removing: false, Run: null });
 
-    public Risk Create(RiskKind kind, string service, string data, string problem, string remedy) => new Risk
-    {
-        Kind = kind, Stack = Name, Service = service, Data = data, Problem = problem, Remedy = remedy,
-    };
+    public ChangeFinding Create(FindingKind kind, string service, string subject, string problem, string remedy) =>
+        new ChangeFinding(kind, subject, problem, remedy) { Stack = Name, Service = service };
 
     private static Service? Present(ClusterState state, string id) =>
         state.Services.GetValueOrDefault(id) is { Removing: false } service ? service : null;

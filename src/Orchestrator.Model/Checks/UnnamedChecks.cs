@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -7,15 +8,15 @@ namespace Orchestrator.Model.Checks;
 /// so a drain, a constraint or the move of another volume leaves it behind.</summary>
 internal sealed class UnnamedChecks(ClusterState before, ClusterState after, ChangeFacts facts)
 {
-    public IEnumerable<Risk> Find(ILookup<string, WrittenData> records) =>
+    public IEnumerable<ChangeFinding> Find(ILookup<string, WrittenData> records) =>
         from ofService in records
         let old = before.Services.GetValueOrDefault(ofService.Key)
         let next = after.Services.GetValueOrDefault(ofService.Key)
         where old is not null && next is { Removing: false, Spec.Mode: not ServiceMode.Global }
             && !PreviewNames.IsPreview(next.Stack)
         from slot in ofService.Where(data => VolumeNames.IsOfSlot(data.Volume.Name)).GroupBy(data => data.Slot)
-        from risk in RisksOf(old, next, [.. slot.Where(data => IsLeft(old, next, data))])
-        select risk;
+        from finding in FindingsOf(old, next, [.. slot.Where(data => IsLeft(old, next, data))])
+        select finding;
 
     private bool IsLeft(Service old, Service next, WrittenData data) => UseRecords.IsAsked(next, data.User)
         && VolumeNames.Pinning(next.Stack, next.Spec, data.Slot).Except(Tying(next, data.Slot))
@@ -48,15 +49,19 @@ internal sealed class UnnamedChecks(ClusterState before, ClusterState after, Cha
     private static IEnumerable<string> Tying(Service service, int slot) =>
         VolumeNames.Tying(service.Stack, service.Spec, slot);
 
-    private IEnumerable<Risk> RisksOf(Service old, Service next, List<WrittenData> left) => left.Select(data => new Risk
-    {
-        Kind = RiskKind.OtherData, Stack = next.Stack, Service = next.Name, Data = data.Volume.Name,
-        Problem = $"{next.Id}.{data.Slot} would start without its data in volume {data.Volume.Name} on "
-            + $"{FindingText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its replica",
-        Remedy = (FindMeeting(old, next, data) ?? (left.Count == 1 ? FindTarget(old, next, data) : null)) is { } target
+    private IEnumerable<ChangeFinding> FindingsOf(Service old, Service next, List<WrittenData> left) =>
+        from data in left
+        let problem = $"{next.Id}.{data.Slot} would start without its data in volume {data.Volume.Name} on "
+            + $"{FindingText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its "
+            + "replica"
+        let target = FindMeeting(old, next, data) ?? (left.Count == 1 ? FindTarget(old, next, data) : null)
+        let remedy = target is not null
             ? $"to keep the data, first run `orc volume move {data.Volume.Name} {target.Hostname} --stop`"
-            : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME",
-    }.Identify(data.Copy.NodeId));
+            : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME"
+        select new ChangeFinding(FindingKind.OtherData, data.Volume.Name, problem, remedy)
+        {
+            Stack = next.Stack, Service = next.Name, NodeId = data.Copy.NodeId,
+        }.Identify(data.Copy.NodeId);
 
     private Node? FindMeeting(Service old, Service next, WrittenData data) =>
         IsApart(before, old, data.Slot) ? after.Nodes.GetValueOrDefault(NodeOf(after, next, data.Slot) ?? "") : null;

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Findings;
+
 namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds values that would become empty because a variable is not set, and those that would be cipher text.
@@ -8,14 +10,14 @@ internal sealed class ValueChecks(StackChange stack, ChangeFacts facts)
 
     private Stack? Known => stack.State.Stacks.GetValueOrDefault(stack.Name);
 
-    public IEnumerable<Risk> Find() => stack.Put is null || stack.IsReturn ? [] :
+    public IEnumerable<ChangeFinding> Find() => stack.Put is null || stack.IsReturn ? [] :
     [
         .. stack.Services.SelectMany(Emptied), .. EmptiedContents(stack.Put.Spec),
         .. facts.EmptiedSecrets.Select(EmptySecret),
         .. stack.Services.SelectMany(Ciphered), .. facts.CipherTexts.Select(subject => Cipher("", subject, subject)),
     ];
 
-    private IEnumerable<Risk> Emptied(ServiceChange service)
+    private IEnumerable<ChangeFinding> Emptied(ServiceChange service)
     {
         var now = ServiceValue.Of(service.After).ToDictionary(value => value.Field);
         return from old in facts.Unset.Count > 0 ? ServiceValue.Of(service.Before?.Spec) : []
@@ -31,7 +33,7 @@ internal sealed class ValueChecks(StackChange stack, ChangeFacts facts)
         && Known?.Project?.Unset.Contains(unset.Name) != true;
 
     // Contents are encrypted, so only the record tells that the variable had a value.
-    private IEnumerable<Risk> EmptiedContents(StackSpec spec) =>
+    private IEnumerable<ChangeFinding> EmptiedContents(StackSpec spec) =>
         from unset in facts.Unset
         where Known?.Project?.Unset.Contains(unset.Name) == false
         from old in Known!.Spec.Secrets
@@ -40,22 +42,22 @@ internal sealed class ValueChecks(StackChange stack, ChangeFacts facts)
             && spec.Secrets.Any(next => (next.Kind, next.Name) == (old.Kind, old.Name) && next.Version != old.Version)
         select Unset("", $"{kind} {old.Name}", unset);
 
-    private IEnumerable<Risk> Ciphered(ServiceChange service) => ServiceValue.Of(service.After)
+    private IEnumerable<ChangeFinding> Ciphered(ServiceChange service) => ServiceValue.Of(service.After)
         .Where(value => CipherText.IsIn(value.Text)).Except(ServiceValue.Of(service.Before?.Spec))
         .OrderBy(value => value.Field, StringComparer.Ordinal).Take(1)
         .Select(value => Cipher(service.After.Name, value.Field, $"{value.Field} of service {service.After.Name}"));
 
-    private Risk Unset(string service, string subject, UnsetVariable unset) => stack.Create(
-        RiskKind.UnsetVariable, service, ShortText.Line(unset.Name, 100),
+    private ChangeFinding Unset(string service, string subject, UnsetVariable unset) => stack.Create(
+        FindingKind.LostValue, service, ShortText.Line(unset.Name, 100),
         $"{ShortText.Line(unset.Place, 200)}: {subject} would lose its value, or a part of it, because the variable "
         + $"{ShortText.Line(unset.Name, 100)} is not set",
         "set the variable, for example in .env").Identify(subject);
 
     // CI services pass an undefined secret on as an empty text.
-    private Risk EmptySecret(string name) => stack.Create(
-        RiskKind.UnsetVariable, "", name, $"secret {name} would become empty",
+    private ChangeFinding EmptySecret(string name) => stack.Create(
+        FindingKind.LostValue, "", name, $"secret {name} would become empty",
         "give its variable or its file a value").Identify("empty");
 
-    private Risk Cipher(string service, string data, string subject) => stack.Create(
-        RiskKind.CipherText, service, data, $"{subject} would be text that SOPS has encrypted", Decrypt).Identify("");
+    private ChangeFinding Cipher(string service, string data, string subject) => stack.Create(
+        FindingKind.CipherText, service, data, $"{subject} would be text that SOPS has encrypted", Decrypt).Identify("");
 }

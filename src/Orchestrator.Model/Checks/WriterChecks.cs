@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
@@ -25,15 +26,15 @@ internal sealed class WriterChecks(
            select (other, data),
     ];
 
-    public IEnumerable<Risk> Find() =>
+    public IEnumerable<ChangeFinding> Find() =>
         stack.Services.SelectMany(service => OfNewMounts(service.After).Concat(OfSandbox(service)))
             .Concat(stack.Services.SelectMany(service => OfMoreReplicas(service).Concat(OfSibling(service))));
 
-    private IEnumerable<Risk> OfMoreReplicas(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfMoreReplicas(ServiceChange service) =>
         service.Before is { } before && DatabaseFiles.FindSecondServer(before, service.After) is { } problem
-            ? [stack.Create(RiskKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")] : [];
+            ? [stack.Create(FindingKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")] : [];
 
-    private IEnumerable<Risk> OfSibling(ServiceChange service) =>
+    private IEnumerable<ChangeFinding> OfSibling(ServiceChange service) =>
         from other in DatabaseFiles.MayBeServer(service.After) ? StackChange.ServicesOf(after, stack.Name) : []
         let shared = DatabaseFiles.FindShared(stack.Name, service.After, other.Spec)
         where shared is not null && !HaveShared(service.Before, stack.State.Services.GetValueOrDefault(other.Id))
@@ -41,14 +42,14 @@ internal sealed class WriterChecks(
             NodeRules.Asks(service.After, node, after.Cluster) && NodeRules.Asks(other.Spec, node, after.Cluster))
         let names = new[] { service.After.Name, other.Name }.Order(StringComparer.Ordinal).ToList()
         select stack.Create(
-            RiskKind.SecondWriter, names[0], shared.Volume,
+            FindingKind.SecondWriter, names[0], shared.Volume,
             $"services {names[0]} and {names[1]} would both write to {shared.Describe()}, which destroys a database",
             "remove one of them, or add x-orc-volume-overlap if they can share their files").Identify(names[1]);
 
     private bool HaveShared(Service? one, Service? other) => one is { Removing: false } && other is { Removing: false }
         && DatabaseFiles.FindShared(stack.Name, one.Spec, other.Spec) is not null;
 
-    private IEnumerable<Risk> OfNewMounts(ServiceSpec spec) =>
+    private IEnumerable<ChangeFinding> OfNewMounts(ServiceSpec spec) =>
         from data in spec.VolumeOverlap ? [] : WrittenBy(stack.Name, spec)
         where !WrittenBefore.Exists(known => Covers(known, data))
         from other in Foreign
@@ -86,8 +87,8 @@ internal sealed class WriterChecks(
         ServiceIds.StackOf(own.ServiceId) == stack.Name
         && copy.Users.Any(user => user.ServiceId == other.Id && user.UsedRevision < own.UsedRevision));
 
-    private Risk SecondWriter(ServiceSpec spec, string data, Service other) => stack.Create(
-        RiskKind.SecondWriter, spec.Name, data,
+    private ChangeFinding SecondWriter(ServiceSpec spec, string data, Service other) => stack.Create(
+        FindingKind.SecondWriter, spec.Name, data,
         $"service {spec.Name} would write to {MountedData.Describe(data)}, as service {other.Name} of stack "
         + $"{other.Stack} does, and two writers can destroy these files",
         IsTwin(spec, other) && !IsOfOneRepository(data, other)
@@ -95,7 +96,7 @@ internal sealed class WriterChecks(
             : "mount other data, or add x-orc-volume-overlap if the services can share their files")
         .Identify(other.Stack);
 
-    private IEnumerable<Risk> OfSandbox(ServiceChange service)
+    private IEnumerable<ChangeFinding> OfSandbox(ServiceChange service)
     {
         if (service is not { Before: { } before } || before.Spec.IsolationLevel() == Isolation.Sandbox)
             return [];
@@ -103,7 +104,7 @@ internal sealed class WriterChecks(
                where data.IsMounted && SandboxVolumes.IsShared(after, stack.Name, service.After, data.Volume.Name)
                where !facts.IsEmpty(data.Volume.Name, data.Copy)
                select stack.Create(
-                   RiskKind.SharedLocks, before.Name, data.Volume.Name,
+                   FindingKind.SharedLocks, before.Name, data.Volume.Name,
                    $"service {before.Id} would run in a sandbox, whose locks and appends do not count for the other "
                    + $"containers that use {data.Mount.Describe()}",
                    "give each of them files of its own first").Identify("");

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Routes;
@@ -29,13 +30,17 @@ public static class AuthServices
         stack.Services.Any(service => IsNamed(stack.Name, service, host));
 
     /// <summary>Warns of hosts without a dot that no service has, because they are probably misspelt.</summary>
-    public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Warnings(
+        ClusterState state, StackSpec stack, IReadOnlyList<ServiceSpec> all) =>
         from service in stack.Services
         from route in service.Http
         let host = Uri.TryCreate(route.Options?.ForwardAuth?.Url, UriKind.Absolute, out var url) ? url.Host : null
-        where host is not (null or "localhost") && !host.Any(c => c is '.' or ':') && !IsInStack(stack, host)
+        where host is not (null or "localhost") && !host.Any(c => c is '.' or ':')
+        where !IsInStack(new StackSpec { Name = stack.Name, Services = { all } }, host)
         where !state.Services.Values.Any(other => other.Stack != stack.Name && IsNamed(other.Stack, other.Spec, host))
-        select $"service {service.Name}: forward_auth asks '{host}', but no service has this name";
+        select new ChangeFinding(
+            FindingKind.Routes, service.Name,
+            $"service {service.Name}: forward_auth asks '{host}', but no service has this name");
 
     private static bool IsNamed(string stack, ServiceSpec service, string host) =>
         service is { Networks.Count: > 0, Job: null }

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -8,10 +9,10 @@ namespace Orchestrator.Model.Services;
 /// a version that has not proved itself, or only replicas on lost nodes.</summary>
 public static class ScaleObstacles
 {
-    public static string? Find(ClusterState state, Service service, int replicas) =>
+    public static ChangeFinding? Find(ClusterState state, Service service, int replicas) =>
         FindUnprovenVersion(state, service, replicas) ?? FindLostSlots(state, service, replicas);
 
-    private static string? FindLostSlots(ClusterState state, Service service, int replicas)
+    private static ChangeFinding? FindLostSlots(ClusterState state, Service service, int replicas)
     {
         if (service.Spec is not { Mode: ServiceMode.Replicated, Job: null } || replicas >= service.Spec.Replicas)
             return null;
@@ -20,32 +21,39 @@ public static class ScaleObstacles
         if (serving.Count == 0 || serving.Exists(replica => replica.Slot <= replicas))
             return null;
         var lost = placed.FirstOrDefault(replica => replica.Slot <= replicas && !state.Nodes[replica.NodeId].Answers());
-        return lost is null ? null
-            : $"service {service.Id}: no replica that serves would remain, because {service.Name}.{lost.Slot} has lost "
-                + $"its node {state.Nodes[lost.NodeId].Hostname}; wait until it serves again, or scale to 0 first";
+        return lost is null ? null : Refuse(
+            service,
+            $"no replica that serves would remain, because {service.Name}.{lost.Slot} has lost its node "
+            + state.Nodes[lost.NodeId].Hostname,
+            "wait until it serves again, or scale to 0 first");
     }
 
-    private static string? FindUnprovenVersion(ClusterState state, Service service, int replicas)
+    private static ChangeFinding? FindUnprovenVersion(ClusterState state, Service service, int replicas)
     {
         if (!service.IsUnderWay() || service.IsRollback() || service.History.Count == 0
             || replicas >= service.Spec.Replicas)
             return null;
         if (service is { Spec.Update.Canary: > 0 and var canaries, Rollout.Promoted: false } && replicas <= canaries)
-            return $"service {service.Id}: only canaries of version {service.Version} would remain; first run "
-                + $"`orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`";
+            return Refuse(
+                service, $"only canaries of version {service.Version} would remain",
+                $"first run `orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`");
         var earlier = state.ReplicasOf(service.Id).All
             .Where(replica => replica.IsServing() && replica.SpecRevision != service.SpecRevision).ToList();
         var removesAll = replicas > 0 && earlier.Count > 0 && earlier.TrueForAll(replica => replica.Slot > replicas);
         return removesAll && service.Rollout is { State: RolloutState.RolloutPaused, Held: false }
-            ? $"service {service.Id}: only replicas of the failed version {service.Version} would remain; first run "
-                + $"`orc rollout abort {service.Id}`"
+            ? Refuse(
+                service, $"only replicas of the failed version {service.Version} would remain",
+                $"first run `orc rollout abort {service.Id}`")
             : null;
     }
 
-    public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
+    private static ChangeFinding Refuse(Service service, string problem, string remedy) =>
+        new ChangeFinding(FindingKind.NoGoodReplica, service.Name, $"service {service.Id}: {problem}", remedy);
+
+    public static IEnumerable<ChangeFinding> Of(ClusterState state, StackSpec stack) =>
         (from spec in stack.Services
          let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
          where known is { Removing: false } && spec is { Mode: ServiceMode.Replicated, Autoscale: null, Replicas: > 0 }
          where !SpecDifference.ReplacesReplicas(known.Spec.WithoutDemands(), spec, state.FormatLevel)
-         select Find(state, known, spec.Replicas)).OfType<string>();
+         select Find(state, known, spec.Replicas)).OfType<ChangeFinding>();
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.State;
@@ -23,25 +24,27 @@ public sealed class DemandPlan(ClusterState before, ClusterState after, string p
         Policy = after.Accounts.PolicyOf(policy), Used = StackUse.Of(after, policy, withPreviews: true).Total,
         Replacing = { Replaced.Select(service => service.Id) },
         Plan = { Changed.Union(Replaced).OrderBy(service => service.Id, StringComparer.Ordinal).Select(ChangeOf) },
-        Warnings =
-        {
-            FindOwnLists(), _services.Select(FindWeakerJob).OfType<string>(),
-            Changed.SelectMany(service => IsolationFindings.Warnings(after, service)),
-        },
     };
 
-    /// <summary>The stack's own people cannot undo a demand, so it must not begin without any chance.</summary>
-    public string? FindObstacle() =>
-        Changed.Where(service => !service.Stopped).Select(FindObstacle).FirstOrDefault(each => each is not null);
-
-    private string? FindObstacle(Service service)
+    internal IEnumerable<ChangeFinding> ListFindings()
     {
+        var notes = FindOwnLists().Concat(_services.Select(FindWeakerJob).OfType<string>())
+            .Concat(Changed.SelectMany(service => IsolationFindings.Warnings(after, service)));
+        var obstacles = Changed.Where(service => !service.Stopped).Select(FindObstacle).OfType<ChangeFinding>();
+        return ChangeFinding.NotesOf(FindingKind.Isolation, notes).Concat(obstacles.Take(1));
+    }
+
+    // The stack's own people cannot undo a demand, so it must not begin without any chance.
+    private ChangeFinding? FindObstacle(Service service)
+    {
+        ChangeFinding Refuse(string harm, string remedy) => new ChangeFinding(
+            FindingKind.UnmetDemand, service.Name, $"service {service.Id}: with this demand, {harm}", remedy);
+        var stop = $"first run `orc stack stop {service.Stack}`";
         if (IsolationFindings.FindNoNode(after, service.Stack, service.Spec) is { } reason
             && IsolationFindings.FindNoNode(before, service.Stack, before.Services[service.Id].Spec) is null)
-            return $"service {service.Id}: with this demand, {reason}; prepare a node, or first run "
-                + $"`orc stack stop {service.Stack}`";
+            return Refuse(reason, $"prepare a node, or {stop}");
         return service.SpecRevision == after.Revision && IsolationFindings.FindStrandedOwner(after, service) is { } harm
-            ? $"service {service.Id}: with this demand, {harm}; first run `orc stack stop {service.Stack}`" : null;
+            ? Refuse(harm, stop) : null;
     }
 
     private IEnumerable<string> FindOwnLists() =>

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -41,14 +42,16 @@ public static class RecordedPlatforms
     }
 
     /// <summary>Returns a warning for each service that has nodes, but none for its image.</summary>
-    public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
+    public static IEnumerable<ChangeFinding> Warnings(ClusterState state, StackSpec stack) =>
         from spec in stack.Services
         where spec.ImagePlatforms.Count > 0
         let allowed = state.Nodes.Values.Where(node => NodeRules.Asks(spec, node, state.Cluster)).ToList()
         where allowed.Count > 0 && !allowed.Exists(node => SpecPlatforms.RunsImage(spec, node))
-        select $"service {spec.Name}: no node can run the image {spec.Container.Image}, which is "
-            + $"{SpecPlatforms.Describe(spec.ImagePlatforms)}; use an image for "
-            + $"{string.Join(" or ", SpecPlatforms.Of(allowed))}, or add a worker that can run it";
+        select new ChangeFinding(
+            FindingKind.Images, spec.Name,
+            $"service {spec.Name}: no node can run the image {spec.Container.Image}, which is "
+            + SpecPlatforms.Describe(spec.ImagePlatforms),
+            $"use an image for {string.Join(" or ", SpecPlatforms.Of(allowed))}, or add a worker that can run it");
 
     /// <summary>Returns whether two specs differ in nothing but the recorded platforms.</summary>
     internal static bool AreAlike(StackSpec one, StackSpec other) => Without(one).Equals(Without(other));

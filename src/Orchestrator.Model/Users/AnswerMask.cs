@@ -107,15 +107,20 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
             case Risk risk: (risk.Problem, risk.Remedy) = (_names.Hide(risk.Problem), _names.Hide(risk.Remedy)); break;
             case ClusterEvent happened: happened.Text = _names.Hide(happened.Text); break;
             case NodeVerdict verdict: Hide(verdict); break;
-            case VolumeProgress progress: progress.Step = _names.Hide(progress.Step); break;
+            case VolumeProgress progress: Hide(progress); break;
             case PlannedAction action: Hide(action.Placement); break;
             case PlanStackResponse plan: Hide(plan.Warnings); break;
             case ApplyStackResponse apply: Hide(apply.Warnings); break;
+            case ScaleServiceResponse scale: Hide(scale.Warnings); break;
+            case SteerRolloutResponse steer: Hide(steer.Warnings); break;
             case StackVerdict verdict: Hide(verdict.Services); break;
             case ListNodesResponse nodes: nodes.Troubles.Clear(); break;
             case LocalImage image: image.UsedBy.Clear(); image.References.Clear(); break;
         }
     }
+
+    private void Hide(VolumeProgress progress) =>
+        (progress.Step, progress.Warning) = (_names.Hide(progress.Step), _names.Hide(progress.Warning));
 
     // The failure may be that of another stack.
     private void Hide(NodeVerdict verdict) => (verdict.Refusal, verdict.StartFailure) =

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
@@ -27,13 +28,15 @@ public sealed record VolumeOwner(string Stack, string? Volume)
 
     /// <summary>Returns a warning for each volume of the stack that has the same name on the nodes as a volume of
     /// another stack. Both stacks would write to the same files.</summary>
-    public static IEnumerable<string> Warnings(ClusterState state, StackSpec spec) =>
+    public static IEnumerable<ChangeFinding> Warnings(ClusterState state, StackSpec spec) =>
         from volume in spec.Volumes
         let owner = Of(state.Stacks.Values, [], spec.Name, volume)
         where owner is not null
-        select $"volume {volume.Name} has the same files as volume {owner.Volume} of stack {owner.Stack}, because both "
-            + $"are called {NameOf(spec.Name, volume)} on the nodes; docs/reference/volumes.md tells how to "
-            + "separate them";
+        select new ChangeFinding(
+            FindingKind.Volumes, volume.Name,
+            $"volume {volume.Name} has the same files as volume {owner.Volume} of stack {owner.Stack}, because both "
+            + $"are called {NameOf(spec.Name, volume)} on the nodes",
+            "docs/reference/volumes.md tells how to separate them");
 
     public static string NameOf(string stack, VolumeSpec volume) =>
         volume.Id.Length > 0 ? volume.Id : $"{stack}_{volume.Name}";

@@ -78,6 +78,10 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
     /// <summary>The end that the server reports for every run.</summary>
     public WatchRunResponse Run { get; set; } = new();
 
+    public bool HasTerminal { get; set; }
+
+    public bool IsInCi { get; set; }
+
     public RpcException? Refusal { get; set; }
 
     /// <summary>The clock of the command line.</summary>
@@ -102,7 +106,10 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
     public async Task<(int ExitCode, string Error)> OrcAsync(string[] arguments, Stream output, byte[]? input = null)
     {
         using var error = new MemoryStream();
-        var streams = new Streams(new MemoryStream(input ?? []), output, error, Terminal: false, () => 80);
+        var streams = new Streams(new MemoryStream(input ?? []), output, error, Terminal: false, () => 80)
+        {
+            CanAsk = HasTerminal, IsInCi = IsInCi,
+        };
         var exitCode = await new Shell(streams, _ => _channel.CreateCallInvoker(), time: Time).RunAsync(arguments);
         return (exitCode, Encoding.UTF8.GetString(error.ToArray()));
     }

@@ -17,6 +17,9 @@ public sealed partial class ReferenceTests
     public void The_page_of_metrics_is_up_to_date() => Compare("metrics", MetricsPage.Write());
 
     [Fact]
+    public void The_page_of_findings_is_up_to_date() => Compare("findings", FindingsPage.Write());
+
+    [Fact]
     public void The_page_of_compose_keys_has_every_key()
     {
         var page = Manual.Read("docs/reference/compose-keys.md");

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Migrating.Move;
@@ -181,6 +182,7 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
                 Spec = files.Spec, RequestId = Session.NewRequestId(), FromRegistry = { files.FromRegistry },
             };
             // The containers have shared these files in Docker, and have had these values there.
+            request.Accept.Add(FindingKind.SharedPath.Name);
             request.Accept.Add((await PlanAsync(files, cancellation)).Risks
                 .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText).Select(risk => risk.Id));
             var answer = await new OfferedProject(files).ApplyAsync(session, request, cancellation);

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Model;
 using Xunit;
@@ -80,6 +81,8 @@ public sealed class ImagePlatformTests : IDisposable
     {
         var stack = Specs.Stack("shop", Specs.Service("web", 1, image));
         var warnings = await _resolver.ResolveAsync(stack, _cluster.State, TestContext.Current.CancellationToken);
-        return (stack.Services[0], warnings);
+        var findings = ChangeFindings.Of(
+            _cluster.State, new Change { Operations = { Specs.Put(stack) } }, ChangeFacts.None);
+        return (stack.Services[0], [.. warnings, .. findings.Select(finding => finding.Describe())]);
     }
 }

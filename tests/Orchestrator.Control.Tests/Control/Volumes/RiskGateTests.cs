@@ -41,6 +41,17 @@ public sealed class RiskGateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_script_accepts_a_kind_and_an_id_that_is_not_needed_does_no_harm()
+    {
+        await using var cluster = await StartAsync();
+
+        await Assert.ThrowsAsync<RpcException>(() => ChangeAsync(cluster, "apply", ["second-writer"]));
+        var answer = await ChangeAsync(cluster, "apply", ["0a1b2c3d", "other-data"]);
+
+        Assert.Contains(answer.Warnings, text => text.EndsWith("(risk: other-data)", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task An_undo_and_a_rollback_to_older_files_are_refused()
     {
         await using var cluster = await StartAsync();

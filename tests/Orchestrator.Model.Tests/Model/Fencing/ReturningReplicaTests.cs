@@ -142,7 +142,7 @@ public sealed class ReturningReplicaTests
         cluster.Step();
 
         string? Obstacle(int replicas) =>
-            ScaleObstacles.Find(cluster.State, cluster.State.Services["shop/web"], replicas);
+            ScaleObstacles.Find(cluster.State, cluster.State.Services["shop/web"], replicas)?.Describe();
         Assert.Contains($"web.1 has lost its node {lost}", Obstacle(1), StringComparison.Ordinal);
         Assert.Null(Obstacle(0));
         for (var step = 0; step < (returns ? 20 : 400); step++)

@@ -78,7 +78,7 @@ public sealed class PlatformTests
         (proxy.Container.ImageDigest, proxy.Platform) = ("next", platform);
         proxy.ImagePlatforms.Add(next);
 
-        var errors = GlobalPlatforms.Errors(_cluster.State, Specs.Stack("shop", [proxy]));
+        var errors = GlobalPlatforms.Errors(_cluster.State, Specs.Stack("shop", [proxy])).Select(each => each.Problem);
 
         Assert.Equal(lost, string.Concat(errors.Select(error => error.Split(' ')[3])));
     }

@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Model.Risks;
 public sealed class GatedOperationTests
 {
     private static readonly Kind[] s_gated =
-        [Kind.PutStack, Kind.SteerRollout, Kind.UpdateImage, Kind.UpdateNode, Kind.ChangeAccounts];
+        [Kind.PutStack, Kind.SteerRollout, Kind.UpdateImage, Kind.UpdateNode, Kind.ChangeAccounts, Kind.ScaleService];
 
     private static readonly Dictionary<string, Kind[]> s_others = new()
     {
@@ -26,7 +26,7 @@ public sealed class GatedOperationTests
         ["a person ends or changes the backups on purpose"] = [Kind.PutVolumeSchedule, Kind.SetBackupPlan],
         ["the service keeps its mounts and its values, and all data stays"] =
         [
-            Kind.RemoveStack, Kind.RemoveService, Kind.ReapService, Kind.ScaleService, Kind.SwitchStack, Kind.SetSleep,
+            Kind.RemoveStack, Kind.RemoveService, Kind.ReapService, Kind.SwitchStack, Kind.SetSleep,
             Kind.StartRun, Kind.StopRun, Kind.FinishRun, Kind.SkipRun, Kind.NoteImage, Kind.PutCertificate,
         ],
         ["VolumePlaces keeps a replica with its data"] =

@@ -66,7 +66,7 @@ public sealed class MountRiskTests
         var risk = Assert.Single(_shop.Apply(s_specs[after]()));
 
         Assert.Equal(RiskKind.OtherData, risk.Kind);
-        Assert.Contains(words, risk.Describe(""), StringComparison.Ordinal);
+        Assert.Contains(words, $"{risk.Problem}; {risk.Remedy}", StringComparison.Ordinal);
         Assert.Empty(_shop.Apply(s_specs[after]().With(spec => spec.Container.Environment["LEVEL"] = "debug")));
     }
 

@@ -1,10 +1,11 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Tests.Model.Risks;
 
-/// <summary>A cluster that lists the risks of each change, and then makes it in any case.</summary>
+/// <summary>A cluster that lists the questions and risks of each change, and then makes it in any case.</summary>
 internal sealed class RiskyCluster
 {
     public RiskyCluster(params IEnumerable<string> nodes)
@@ -39,6 +40,9 @@ internal sealed class RiskyCluster
     public IReadOnlyList<Risk> Apply(params IEnumerable<ServiceSpec> services) => Do(Put("shop", services));
 
     public IReadOnlyList<Risk> Examine(params IEnumerable<Operation> operations) =>
+        [.. Find(operations).Where(finding => finding.Id.Length > 0).Select(finding => finding.ToRisk())];
+
+    public IReadOnlyList<ChangeFinding> Find(params IEnumerable<Operation> operations) =>
         ChangeFindings.Of(Cluster.State, new Change { NowMs = Cluster.NowMs, Operations = { operations } }, Facts);
 
     public IReadOnlyList<Risk> Do(params Operation[] operations)

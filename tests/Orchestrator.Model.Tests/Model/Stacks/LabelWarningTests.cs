@@ -12,6 +12,7 @@ public sealed class LabelWarningTests
         var web = Specs.Service("web").With(spec => spec.Labels["traefik.http.routers.r.rule"] = "Host(`a.test`)");
         cluster.Apply(web.Clone().Route("a.test"));
 
-        Assert.Contains("loses its routes", Assert.Single(LabelChecks.Of(cluster.State, Specs.Stack("shop", web))));
+        var note = Assert.Single(LabelChecks.Of(cluster.State, Specs.Stack("shop", web)));
+        Assert.Contains("loses its routes", note.Problem);
     }
 }

@@ -29,7 +29,7 @@ public sealed class OutageWarningTests
         var next = Specs.Service("web", image: "two").Route("shop.test").With(spec => spec.Http[0].Port = port);
         next.Constraints.Add(constraint);
 
-        Assert.Contains(words, Assert.Single(OutageChecks.Of(cluster.State, Specs.Stack("shop", next))));
+        Assert.Contains(words, Assert.Single(OutageChecks.Of(cluster.State, Specs.Stack("shop", next))).Problem);
     }
 
     [Theory, InlineData("shared", 1), InlineData("other", 0)]

@@ -88,7 +88,7 @@ public sealed class ImportingReplicaTests
     public void A_plan_warns_if_it_replaces_the_replica()
     {
         IEnumerable<string> Warnings(string image) =>
-            ImportChecks.Of(_cluster.State, Specs.Stack("shop", Spec(image)));
+            ImportChecks.Of(_cluster.State, Specs.Stack("shop", Spec(image))).Select(note => note.Describe());
         BeginImport();
 
         Assert.Empty(Warnings("stuck"));

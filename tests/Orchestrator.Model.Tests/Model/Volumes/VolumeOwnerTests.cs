@@ -59,7 +59,7 @@ public sealed class VolumeOwnerTests
         Assert.Equal(
             "volume data has the same files as volume eu_data of stack shop, because both are called shop_eu_data on "
             + "the nodes; docs/reference/volumes.md tells how to separate them",
-            Assert.Single(VolumeOwner.Warnings(_cluster.State, Stack("shop_eu", "data"))));
+            Assert.Single(VolumeOwner.Warnings(_cluster.State, Stack("shop_eu", "data"))).Describe());
     }
 
     private IReadOnlyList<string> Errors(StackSpec spec) => StackValidation.Validate(spec, _cluster.State);

@@ -1,0 +1,57 @@
+using Orchestrator.Model.Findings;
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Checks;
+
+/// <summary>Finds the settings that will not work as their author expects.</summary>
+internal sealed class SpecChecks(StackChange stack)
+{
+    private ClusterState State => stack.State;
+
+    private bool IsPart => stack.Put?.Parts.Count > 0;
+
+    /// <summary>All services of an apply count. Any other change concerns only those whose specs it edits.</summary>
+    private StackSpec Examined => field ??= stack.Put is { } put && !IsPart ? put.Spec : new StackSpec
+    {
+        Name = stack.Name,
+        Services =
+        {
+            stack.Services.Where(service => !service.After.Equals(service.Before?.Spec))
+                .Select(service => service.After.WithoutDemands()),
+        },
+    };
+
+    public IEnumerable<ChangeFinding> Find() => [.. FindNotes(), .. FindRefusals()];
+
+    private IEnumerable<ChangeFinding> FindNotes() =>
+    [
+        .. RecordedPlatforms.Warnings(State, Examined), .. VolumeOwner.Warnings(State, stack.Put?.Spec ?? Examined),
+        .. AuthServices.Warnings(State, Examined, stack.Staying), .. OfStoppedServices(),
+        .. ChangeFinding.NotesOf(FindingKind.Standby, StandbyRules.Warnings(Examined, State)),
+        .. ChangeFinding.NotesOf(FindingKind.Isolation, IsolationFindings.Warnings(State, Examined)),
+        .. ImportChecks.Of(State, Examined), .. LabelChecks.Of(State, Examined), .. OutageChecks.Of(State, Examined),
+        .. DeviceVolumes.Warnings(Examined),
+    ];
+
+    // A return to an earlier version is the way out of trouble, so nothing refuses it here.
+    private IEnumerable<ChangeFinding> FindRefusals() => stack.Put is null || stack.IsReturn ? [] :
+    [
+        .. ScaleObstacles.Of(State, Examined), .. DeviceVolumes.Errors(State, Examined),
+        .. GlobalPlatforms.Errors(State, Examined), .. IsPart ? LabelChecks.OfSharedMiddlewares(State, Examined) : [],
+    ];
+
+    private IEnumerable<ChangeFinding> OfStoppedServices()
+    {
+        if (stack.Put?.IsEdit == true && StackChange.ServicesOf(State, stack.Name).Any(service => service.Stopped))
+            yield return new ChangeFinding(
+                FindingKind.StoppedStack, "",
+                $"stopped services stay stopped until you run `orc stack start {stack.Name}`");
+    }
+}

@@ -1,0 +1,132 @@
+namespace Orchestrator.Model.Findings;
+
+/// <summary>A kind of finding. The manual's table is made from this list.</summary>
+/// <param name="Name">The word for <c>--accept</c>. Scripts contain it, so it never changes.</param>
+/// <param name="Reported">The kind in the API's message <see cref="Model.Risk"/>. Ids depend on it, too.</param>
+public sealed record FindingKind(string Name, FindingWeight Weight, string Meaning, RiskKind Reported = default)
+{
+    private static readonly List<FindingKind> Known = [];
+
+    public static readonly FindingKind NewFiles = Note(
+        "new-files",
+        "A mount gets other files, and nothing has changed the old ones. The directory of a release is an example.");
+
+    public static readonly FindingKind Outage = Note(
+        "outage",
+        "A service stops everywhere, leaves a shared network, or gets its traffic on a port that old replicas lack.");
+
+    public static readonly FindingKind StoppedImport = Note(
+        "stopped-import", "The change stops a replica that writes data and was never healthy.");
+
+    public static readonly FindingKind StoppedStack = Note(
+        "stopped-stack", "An edit leaves the services of a stopped stack stopped.");
+
+    public static readonly FindingKind Routes = Note(
+        "routes", "A route does not follow its labels, or has a problem with its certificate or its login service.");
+
+    public static readonly FindingKind Ports = Note(
+        "ports", "The cluster has chosen a published port, or another program uses it.");
+
+    public static readonly FindingKind Images = Note(
+        "images", "An image keeps its digest, comes from a node, or fits no node. Or its volumes change the rollout.");
+
+    public static readonly FindingKind Volumes = Note(
+        "volumes", "A volume has no backups because of `driver_opts`, or has the files of another stack.");
+
+    public static readonly FindingKind Standby = Note(
+        "standby", "A volume gets its standby late, or a service cannot use it.");
+
+    public static readonly FindingKind Isolation = Note(
+        "isolation", "No node offers the isolation of a service, or that isolation weakens a setting.");
+
+    public static readonly FindingKind ProjectFiles = Note(
+        "project-files", "Files of the project are not sent, or arrive later.");
+
+    public static readonly FindingKind StoredValues = Note(
+        "stored-values", "An exported file replaces what the cluster has stored.");
+
+    public static readonly FindingKind Preview = Note(
+        "preview", "A preview differs from its file, or lacks something of its parent.");
+
+    public static readonly FindingKind Rollback = Note(
+        "rollback", "A rollback returns to a failed version, keeps a secret, or opens a route.");
+
+    public static readonly FindingKind GitSource = Note(
+        "git-source", "A Git source will replace the change.");
+
+    public static readonly FindingKind AnonymousVolume = Question(
+        "anonymous-volume", RiskKind.OtherData,
+        "A drain, a constraint or a move lets a replica start away from its anonymous volume.");
+
+    public static readonly FindingKind SharedPath = Question(
+        "shared-path", RiskKind.SecondWriter,
+        "A service writes to a path to which a different service of another stack writes.");
+
+    public static readonly FindingKind UnsetVariable = Question(
+        "unset-variable", RiskKind.UnsetVariable, "A value becomes empty, because its variable is no longer set.");
+
+    public static readonly FindingKind DeletedFiles = Question(
+        "deleted-files", RiskKind.DeletedFiles,
+        "An apply deletes project files that another user has sent. They stay for a day.");
+
+    public static readonly FindingKind OtherData = Risk(
+        "other-data", RiskKind.OtherData,
+        "A mount gets other, older or empty data, or a database starts away from its anonymous volume.");
+
+    public static readonly FindingKind SecondWriter = Risk(
+        "second-writer", RiskKind.SecondWriter,
+        "A database gets a second server, or the same service of two stacks writes to the same files.");
+
+    public static readonly FindingKind SharedLocks = Risk(
+        "shared-locks", RiskKind.SharedLocks,
+        "A service that shares files becomes a sandbox, whose locks do not count for others.");
+
+    public static readonly FindingKind StuckEdit = Risk(
+        "stuck-edit", RiskKind.StuckEdit,
+        "An edit of project files does not arrive, because a container has modified them.");
+
+    public static readonly FindingKind NoBackups = Risk(
+        "no-backups", RiskKind.NoBackups, "A schedule of backups no longer covers a service.");
+
+    public static readonly FindingKind LostValue = Risk(
+        "lost-value", RiskKind.UnsetVariable,
+        "A secret becomes empty. Or a value does, because the file with its variable is missing.");
+
+    public static readonly FindingKind CipherText = Risk(
+        "cipher-text", RiskKind.CipherText, "A value is text that SOPS has encrypted.");
+
+    public static readonly FindingKind NoGoodReplica = Refusal(
+        "no-good-replica", "Fewer replicas leave only canaries, a failed version, or slots on lost nodes.");
+
+    public static readonly FindingKind DeviceOverFiles = Refusal(
+        "device-over-files", "A volume with files gets `driver_opts`.");
+
+    public static readonly FindingKind LostPlatform = Refusal(
+        "lost-platform", "The new image of a global service cannot run on one of its nodes.");
+
+    public static readonly FindingKind SharedMiddleware = Refusal(
+        "shared-middleware", "Docker's API changes a Traefik middleware from which another service has its routes.");
+
+    public static readonly FindingKind UnmetDemand = Refusal(
+        "unmet-demand", "A service cannot keep running with the isolation that is demanded.");
+
+    public static IReadOnlyList<FindingKind> All => Known;
+
+    private static FindingKind Note(string name, string meaning) =>
+        Add(new FindingKind(name, FindingWeight.Note, meaning));
+
+    private static FindingKind Question(string name, RiskKind reported, string meaning) =>
+        Add(new FindingKind(name, FindingWeight.Question, meaning, reported));
+
+    private static FindingKind Risk(string name, RiskKind reported, string meaning) =>
+        Add(new FindingKind(name, FindingWeight.Risk, meaning, reported));
+
+    private static FindingKind Refusal(string name, string meaning) =>
+        Add(new FindingKind(name, FindingWeight.Refusal, meaning));
+
+    private static FindingKind Add(FindingKind kind)
+    {
+        Known.Add(kind);
+        return kind;
+    }
+}
