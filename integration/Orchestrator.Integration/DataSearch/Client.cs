@@ -32,6 +32,17 @@ internal sealed class Client(Lab lab, Action<string> trace)
         return result;
     }
 
+    /// <summary>Runs a command at a terminal, and declines each question.</summary>
+    public async Task<CommandResult> DeclineAsync(params string[] arguments)
+    {
+        var line = $"{Lab.Program("orc")} {string.Join(' ', arguments)}";
+        string[] terminal = ["timeout", CommandSeconds, "env", "-u", "CI", "script", "-qec", line, "/dev/null"];
+        string[] words = ["run", lab.Directory, "laptop", .. terminal];
+        var result = await TestCommands.RunAsync(Lab.Script, words, input: "n\n");
+        trace($"orc {string.Join(' ', arguments)} at a terminal: {Summary(result)}");
+        return result;
+    }
+
     /// <summary>Runs a command that changes nothing, and leaves it out of the trace.</summary>
     public Task<CommandResult> AskAsync(params string[] arguments) => CallAsync(ListSeconds, arguments);
 

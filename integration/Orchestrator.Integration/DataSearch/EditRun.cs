@@ -71,7 +71,7 @@ internal sealed partial class EditRun(Lab lab, EditStory story, Action<string> t
     private async Task DrainAsync(EditStep step)
     {
         var worker = _journal.WriterOf(DataKind.Unnamed, 0) ?? _machines.Workers[0];
-        if (await TryAsync(step, _ => _orc.RunAsync("node", "drain", worker)))
+        if (await TryAsync(step, _ => _orc.DeclineAsync("node", "drain", worker)))
             await Client.WithinAsync(SettleSeconds, async () => (await _orc.ListAsync("ps", "--node", worker))
                 .All(replica => Lab.State(replica!) != "RUNNING" || Lab.Text(replica!, "service")[0] == 'm'));
         await _orc.RunAsync("node", "activate", worker);

@@ -97,6 +97,9 @@ internal static class DoctorCommand
         foreach (var same in findings)
             text.Append(same.First().Machine.Length > 0 ? $"{Text.OneLine(string.Join(", ", same.Select(f => f.Machine)))}: " : "").Append(same.Key.Subject).Append(": ")
                 .Append(Text.OneLine(same.Key.Problem)).Append("\n    ").Append(Text.OneLine(same.Key.Remedy)).Append('\n');
+        foreach (var question in response.Questions)
+            text.Append("question: ").Append(Text.OneLine(question.Problem)).Append("\n    ")
+                .Append(Text.OneLine(question.Remedy)).Append('\n');
         var machines = string.Join(", ", response.Examined.Select(Text.OneLine));
         return text.Append(
             findings.Count switch { 0 => "all is well", 1 => "1 finding", var count => $"{count} findings" })

@@ -9,6 +9,7 @@ using Orchestrator.Control.Updates;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Restoring;
@@ -65,6 +66,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 BackupChecks.OfServers(state.Cluster, await servers),
                 (await servers).SelectMany(each => LoopFindings.Of(each.Member.Hostname, each.Facts?.Troubles ?? [])),
             },
+            Questions = { OpenQuestions.Of(state, NowMs) },
             Backups = { DataBackups.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

@@ -5,6 +5,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
@@ -47,9 +48,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
             throw Refusals.Precondition(doubt.ToString());
         var consent = new Consent(request.Accept, request.Asks);
-        var findings = await proposals.Gate.CheckAsync(TrialOfMove(volume.Name, from, to), consent, stop.Token);
-        foreach (var warning in ChangeGate.WarningsOf(findings, consent))
-            await responses.WriteAsync(new VolumeProgress { Warning = warning }, stop.Token);
+        await CheckAsync(TrialOfMove(volume.Name, from, to), consent, responses, stop.Token);
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
             return;
@@ -146,6 +145,16 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             PathTransfers.Check(store.State, volume, replaced, node);
         return await new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress)
             .RunAsync(tars, stops, stop.Token);
+    }
+
+    private async Task CheckAsync(
+        Change trial, Consent consent, IServerStreamWriter<VolumeProgress> responses, CancellationToken cancellation)
+    {
+        var findings = await proposals.Gate.CheckAsync(trial, consent, cancellation);
+        if (OpenQuestions.Record(store.State, findings, consent.Accepts, proposals.NowMs).ToList() is [_, ..] notes)
+            await proposals.CommitAsync(Actors.Leader, cancellation, notes);
+        foreach (var warning in ChangeGate.WarningsOf(findings, consent))
+            await responses.WriteAsync(new VolumeProgress { Warning = warning }, cancellation);
     }
 
     // The replicas that follow the volume may leave other ones behind, which have no name.

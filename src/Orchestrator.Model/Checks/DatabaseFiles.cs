@@ -51,7 +51,7 @@ public static class DatabaseFiles
         spec.Container.Entrypoint.Concat(spec.Container.Command).FirstOrDefault() is [not '-', ..] word
         && word is not ("postgres" or "mysqld" or "mariadbd" or "mongod") ? word : null;
 
-    private static bool IsDatabase(MountedData mount) => mount.IsWritable && IsUsual(mount.Target);
+    internal static bool IsDatabase(MountedData mount) => mount.IsWritable && IsUsual(mount.Target);
 
     private static bool IsUsual(string target) => Directories.Any(top => DataPaths.IsWithin(target, top));
 

@@ -58,10 +58,16 @@ internal sealed class UnnamedChecks(ClusterState before, ClusterState after, Cha
         let remedy = target is not null
             ? $"to keep the data, first run `orc volume move {data.Volume.Name} {target.Hostname} --stop`"
             : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME"
-        select new ChangeFinding(FindingKind.OtherData, data.Volume.Name, problem, remedy)
+        select new ChangeFinding(KindOf(next, data), data.Volume.Name, problem, remedy)
         {
             Stack = next.Stack, Service = next.Name, NodeId = data.Copy.NodeId,
         }.Identify(data.Copy.NodeId);
+
+    // The files stay on their node, and many images have such a volume only for a cache.
+    private static FindingKind KindOf(Service next, WrittenData data) =>
+        MountedData.Of(next.Stack, next.Spec, data.Slot)
+            .Exists(mount => mount.Volume == data.Volume.Name && DatabaseFiles.IsDatabase(mount))
+            ? FindingKind.OtherData : FindingKind.AnonymousVolume;
 
     private Node? FindMeeting(Service old, Service next, WrittenData data) =>
         IsApart(before, old, data.Slot) ? after.Nodes.GetValueOrDefault(NodeOf(after, next, data.Slot) ?? "") : null;

@@ -32,7 +32,8 @@ internal sealed class WriterChecks(
 
     private IEnumerable<ChangeFinding> OfMoreReplicas(ServiceChange service) =>
         service.Before is { } before && DatabaseFiles.FindSecondServer(before, service.After) is { } problem
-            ? [stack.Create(FindingKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")] : [];
+            ? [stack.Create(FindingKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")]
+            : [];
 
     private IEnumerable<ChangeFinding> OfSibling(ServiceChange service) =>
         from other in DatabaseFiles.MayBeServer(service.After) ? StackChange.ServicesOf(after, stack.Name) : []
@@ -54,14 +55,31 @@ internal sealed class WriterChecks(
         where !WrittenBefore.Exists(known => Covers(known, data))
         from other in Foreign
         where Covers(other.Data, data) || Covers(data, other.Data)
-        where DatabaseFiles.IsSecondServer(spec, other.Service, data) || MayBeMistake(spec, data, other.Service)
-        where WouldMeet(spec, other.Service, other.Data)
-        select SecondWriter(spec, data, other.Service);
+        let kind = KindOf(spec, data, other.Service)
+        where kind is not null && WouldMeet(spec, other.Service, other.Data)
+        select SecondWriter(kind, spec, data, other.Service);
 
-    // Users share a named volume between different services on purpose, so only the same service twice is a risk.
-    private bool MayBeMistake(ServiceSpec spec, string data, Service other) => !ExternalOf(spec).Contains(data)
-        && ((DataPaths.IsPath(data) && !IsOfOneRepository(data, other)) || IsTwin(spec, other)
-            || HasHadThisName(other));
+    // Different services share a named volume on purpose, and often a path, such as that of media files.
+    private FindingKind? KindOf(ServiceSpec spec, string data, Service other)
+    {
+        if (DatabaseFiles.IsSecondServer(spec, other, data))
+            return FindingKind.SecondWriter;
+        if (ExternalOf(spec).Contains(data))
+            return null;
+        if (IsTwin(spec, other) || HasHadThisName(other))
+            return FindingKind.SecondWriter;
+        return DataPaths.IsPath(data) && !IsOfOneRepository(data, other) ? FindingKind.SharedPath : null;
+    }
+
+    /// <summary>Returns a service of another stack that writes to this path of a service, too.</summary>
+    public static Service? FindSharer(ClusterState state, Service service, string path)
+    {
+        if (service.Spec.VolumeOverlap || !WrittenBy(service.Stack, service.Spec).Contains(path))
+            return null;
+        return state.Services.Values.FirstOrDefault(other => other.Stack != service.Stack
+            && other is { Removing: false, Run: null }
+            && WrittenBy(other.Stack, other.Spec).Any(data => Covers(data, path) || Covers(path, data)));
+    }
 
     private bool IsOfOneRepository(string path, Service other) =>
         DataPaths.IsWithin(path, DataPaths.GitRoot) && SharedPaths.AreSiblings(after, stack.Name, other.Stack);
@@ -87,8 +105,8 @@ internal sealed class WriterChecks(
         ServiceIds.StackOf(own.ServiceId) == stack.Name
         && copy.Users.Any(user => user.ServiceId == other.Id && user.UsedRevision < own.UsedRevision));
 
-    private ChangeFinding SecondWriter(ServiceSpec spec, string data, Service other) => stack.Create(
-        FindingKind.SecondWriter, spec.Name, data,
+    private ChangeFinding SecondWriter(FindingKind kind, ServiceSpec spec, string data, Service other) => stack.Create(
+        kind, spec.Name, data,
         $"service {spec.Name} would write to {MountedData.Describe(data)}, as service {other.Name} of stack "
         + $"{other.Stack} does, and two writers can destroy these files",
         IsTwin(spec, other) && !IsOfOneRepository(data, other)

@@ -23,6 +23,6 @@ public sealed record Need(string Field, string Kind, string Value = "")
             ? " is not possible for forks, and otherwise" : "";
 
     // The owner will copy this command, and the value comes from somebody with fewer rights.
-    internal static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))
+    public static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))
         ? word : $"'{string.Concat(word.Select(c => c == '\'' || char.IsControl(c) ? '?' : c))}'";
 }

@@ -52,6 +52,25 @@ public sealed class RiskGateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_question_stops_a_person_and_stays_in_the_doctor_after_a_script()
+    {
+        await using var cluster = await StartAsync();
+        Task<ApplyStackResponse> ApplyAsync(string name, bool asks)
+        {
+            var spec = Specs.Stack(name, Specs.Service(name, image: Image).Bind("/srv/media"));
+            var request = new ApplyStackRequest { Spec = spec, Asks = asks };
+            return cluster.Api.ApplyStackAsync(request, cancellationToken: Stop).ResponseAsync;
+        }
+        await ApplyAsync("fetch", asks: true);
+
+        Assert.Contains("(question: shared-path)", await RefusalAsync(() => ApplyAsync("play", asks: true)));
+        Assert.Contains("(question: shared-path)", Assert.Single((await ApplyAsync("play", asks: false)).Warnings));
+
+        var examined = await cluster.Api.ExamineAsync(new ExamineRequest(), cancellationToken: Stop);
+        Assert.Equal("play", Assert.Single(examined.Questions).Stack);
+    }
+
+    [Fact]
     public async Task An_undo_and_a_rollback_to_older_files_are_refused()
     {
         await using var cluster = await StartAsync();

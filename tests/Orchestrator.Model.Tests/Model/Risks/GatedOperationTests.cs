@@ -44,7 +44,7 @@ public sealed class GatedOperationTests
             Kind.AbandonServers, Kind.PutManifest, Kind.RemoveTag, Kind.RemoveManifest, Kind.RemoveRepository,
             Kind.SetCopies, Kind.ReportCopy, Kind.PutRegistryUser, Kind.RemoveRegistryUser, Kind.ChangeAccess,
             Kind.ReportBackup, Kind.ReportVolumeBackup, Kind.SetSurroundings, Kind.AppendAudit, Kind.SetWeb,
-            Kind.SwitchDataKey, Kind.ResealSecrets, Kind.ChangeAlerts, Kind.ChangeSource,
+            Kind.SwitchDataKey, Kind.ResealSecrets, Kind.ChangeAlerts, Kind.ChangeSource, Kind.NoteQuestions,
         ],
     };
 

@@ -53,6 +53,16 @@ internal sealed class RiskyCluster
         return risks;
     }
 
+    public List<Finding> Questions => [.. OpenQuestions.Of(Cluster.State, Cluster.NowMs)];
+
+    /// <summary>Makes a change with the record of its questions, as the leader does.</summary>
+    public IReadOnlyList<ChangeFinding> DoAsScript(Operation operation, bool accepts = false)
+    {
+        var findings = Find(operation);
+        Do([operation, .. OpenQuestions.Record(Cluster.State, findings, _ => accepts, Cluster.NowMs)]);
+        return findings;
+    }
+
     public void Schedule(string volume, string node = "") => Cluster.Do(new Operation
     {
         PutVolumeSchedule = new VolumeSchedule

@@ -1,0 +1,87 @@
+using Orchestrator.Model.Findings;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Checks;
+
+/// <summary>Keeps the questions visible that nobody has answered, for as long as they are true.</summary>
+public static class OpenQuestions
+{
+    private const long TrashMs = 24 * 60 * 60 * 1000;
+
+    /// <summary>Returns the operations that record the questions of a change.</summary>
+    public static IEnumerable<Operation> Record(
+        ClusterState state, IEnumerable<ChangeFinding> findings, Func<ChangeFinding, bool> isAccepted, long nowMs) =>
+        from finding in state.FormatLevel >= FormatLevel.Sixth ? findings : []
+        where finding.Weight == FindingWeight.Question
+        group finding by finding.Stack into asked
+        let note = new NoteQuestions
+        {
+            Stack = asked.Key, Added = { asked.Where(each => !isAccepted(each)).Select(each => Store(each, nowMs)) },
+            Ended = { asked.Where(isAccepted).Select(each => each.Id) },
+        }
+        select new Operation { NoteQuestions = note };
+
+    public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
+        from stack in state.Stacks.Values
+        from question in stack.Questions
+        let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
+        let shown = OfAnonymousVolume(state, service, question) ?? OfSharedPath(state, service, question)
+            ?? OfUnsetVariable(stack, question) ?? OfDeletedFiles(question, nowMs)
+        where shown is not null
+        select new Finding(shown) { Subject = question.Kind, Stack = stack.Name, About = question.Subject };
+
+    private static OpenQuestion Store(ChangeFinding finding, long nowMs) => new OpenQuestion
+    {
+        Id = finding.Id, Kind = finding.Kind.Name, Service = finding.Service, Subject = finding.Subject,
+        NodeId = finding.NodeId, AtMs = nowMs,
+    };
+
+    private static Finding? OfAnonymousVolume(ClusterState state, Service? service, OpenQuestion question)
+    {
+        if (question.Kind != FindingKind.AnonymousVolume.Name || service is null
+            || state.Volumes.GetValueOrDefault(question.Subject)?.On(question.NodeId) is not { } copy
+            || VolumeNames.Users(state.ReplicasOn(question.NodeId), question.Subject).Any())
+            return null;
+        return new Finding
+        {
+            Problem = $"{service.Id} has left its files in volume {question.Subject} on "
+                + FindingText.HostnameOf(state, copy),
+            Remedy = "save them with orc volume snapshot, or remove them with orc volume prune --cluster",
+        };
+    }
+
+    private static Finding? OfSharedPath(ClusterState state, Service? service, OpenQuestion question)
+    {
+        if (question.Kind != FindingKind.SharedPath.Name || service is null
+            || WriterChecks.FindSharer(state, service, question.Subject) is not { } other)
+            return null;
+        return new Finding
+        {
+            Problem = $"{service.Id} and {other.Id} both write to {MountedData.Describe(question.Subject)}",
+            Remedy = $"mount other data, or add x-orc-volume-overlap to {service.Id} if they can share their files",
+        };
+    }
+
+    private static Finding? OfUnsetVariable(Stack stack, OpenQuestion question)
+    {
+        if (question.Kind != FindingKind.UnsetVariable.Name || stack.Project?.Unset.Contains(question.Subject) != true)
+            return null;
+        return new Finding
+        {
+            Problem = $"a value of stack {stack.Name} is empty, because {question.Subject} is no longer set",
+            Remedy = $"apply the stack with that variable, or write ${{{question.Subject}:-}} if it may be empty",
+        };
+    }
+
+    private static Finding? OfDeletedFiles(OpenQuestion question, long nowMs)
+    {
+        if (question.Kind != FindingKind.DeletedFiles.Name || nowMs - question.AtMs >= TrashMs)
+            return null;
+        return new Finding
+        {
+            Problem = $"an apply has deleted files in {question.Subject} that another user had sent",
+            Remedy = $"they stay for a day, and orc volume replaced {question.Subject} lists them",
+        };
+    }
+}
