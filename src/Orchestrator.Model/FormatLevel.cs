@@ -36,7 +36,7 @@ public static class FormatLevel
     /// </summary>
     public const int Fifth = 5;
 
-    /// <summary>The sixth level. It adds the open questions of stacks.</summary>
+    /// <summary>The sixth level. It adds the open questions of stacks, and the origins of their variables.</summary>
     public const int Sixth = 6;
 
     /// <summary>The highest level that this release knows.</summary>

@@ -12,11 +12,15 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
     private const string DisableVariable = "COMPOSE_DISABLE_ENV_FILE";
 
     private readonly Dictionary<string, string> _ofFiles = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _fileNames = new Dictionary<string, string>(StringComparer.Ordinal);
 
     public string? Find(string name)
     {
         report.Notes.UsedVariables.Add(name);
-        return request.Environment.GetValueOrDefault(name) ?? _ofFiles.GetValueOrDefault(name);
+        var given = request.Environment.GetValueOrDefault(name);
+        if ((given is not null ? "" : _fileNames.GetValueOrDefault(name)) is { } origin)
+            report.Notes.Origins[name] = origin;
+        return given ?? _ofFiles.GetValueOrDefault(name);
     }
 
     /// <summary>Reads the .env files that the user named, or else <c>.env</c> in the project's directory.</summary>
@@ -24,7 +28,7 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
     {
         if (Named() is { Count: > 0 } named)
             foreach (var path in named)
-                AddVariables(Read(path, isNamed: true, request.Environment.GetValueOrDefault, _ofFiles), wins: true);
+                Add(path, Read(path, isNamed: true, request.Environment.GetValueOrDefault, _ofFiles), wins: true);
         else
             ReadUsual(request.Directory);
     }
@@ -46,7 +50,7 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
     private void ReadUsual(string directory)
     {
         if (!IsDisabled())
-            AddVariables(Read(Path.Combine(directory, ".env"), isNamed: false, Find), wins: false);
+            Add(".env", Read(Path.Combine(directory, ".env"), isNamed: false, Find), wins: false);
     }
 
     private bool IsDisabled()
@@ -65,13 +69,15 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
         var (text, error) = SourceFile.Read(request.Open, path);
         if (error is not null || (text is null && isNamed))
             own.Error(default, "", error ?? "there is no such file");
+        if (text is not null)
+            report.Notes.VariableFiles.Add(Path.GetFileName(path));
         return EnvironmentFile.Read(text ?? "", lookup, own, earlier);
     }
 
-    private void AddVariables(IReadOnlyDictionary<string, string> values, bool wins)
+    private void Add(string path, IReadOnlyDictionary<string, string> values, bool wins)
     {
         foreach (var (name, value) in values)
             if (wins || !_ofFiles.ContainsKey(name))
-                _ofFiles[name] = value;
+                (_ofFiles[name], _fileNames[name]) = (value, Path.GetFileName(path));
     }
 }

@@ -88,7 +88,11 @@ public static class ComposeLoader
                 ProjectPaths = draft.BindSources.FindSent(draft.KeepsStored),
                 KeepsStored = draft.KeepsStored,
                 FromRegistry = draft.FromRegistry,
-                Facts = new ProjectFacts { Unset = { report.Notes.Unset } },
+                Facts = new ProjectFacts
+                {
+                    Unset = { report.Notes.Unset }, Origins = { report.Notes.Origins },
+                    VariableFiles = { report.Notes.VariableFiles },
+                },
                 Directory = DataPaths.Normalize(
                     request.Paths.OnNodes(".", request.Paths.Resolve(".", request.Directory))),
                 RelativePaths = report.Notes.RelativePaths,

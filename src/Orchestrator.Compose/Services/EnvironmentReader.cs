@@ -28,7 +28,7 @@ internal static class EnvironmentReader
             else if (service.UnsetVariables.TryAdd(key, at))
             {
                 service.Container.Environment.Remove(key);
-                at.Report.NoteUnset(at.Node.At, at.Path, key, $"{key}=");
+                at.Report.NoteUnset(at.Node.At, at.Path, key, $"{key}=", isOnlyName: true);
             }
         }
     }

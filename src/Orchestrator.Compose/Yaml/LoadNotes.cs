@@ -18,6 +18,11 @@ internal sealed class LoadNotes
 
     public HashSet<string> UsedVariables { get; } = new HashSet<string>(StringComparer.Ordinal);
 
+    /// <summary>The name of the file that has set each used variable. It is empty for the environment.</summary>
+    public Dictionary<string, string> Origins { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    public List<string> VariableFiles { get; } = [];
+
     /// <summary>The contents of all secrets, also of those that only builds use.</summary>
     public HashSet<string> SecretContents { get; } = new HashSet<string>(StringComparer.Ordinal);
 
@@ -39,12 +44,13 @@ internal sealed class LoadNotes
             Missing.Add(input);
     }
 
-    public void NoteUnset(string name, string place, string field, string text)
+    public void NoteUnset(string name, string place, string field, string text, bool isOnlyName)
     {
         if (Unset.Count < UnsetMost)
             Unset.Add(new UnsetVariable
             {
                 Name = name, Place = place, Field = field, Text = text[..Math.Min(text.Length, TextLengthMost)],
+                IsOnlyName = isOnlyName,
             });
     }
 }

@@ -29,8 +29,8 @@ internal sealed record Report(string File)
     public void Warn(Position at, string field, string message) => _warnings.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
 
     /// <param name="text">The value in which the variable has become empty.</param>
-    public void NoteUnset(Position at, string field, string variable, string text) =>
-        Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text);
+    public void NoteUnset(Position at, string field, string variable, string text, bool isOnlyName = false) =>
+        Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text, isOnlyName);
 
     public void NoteMissing(Position at, string field, string name, bool isFile = false) =>
         Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}", isFile));

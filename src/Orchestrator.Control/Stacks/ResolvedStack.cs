@@ -63,9 +63,15 @@ internal sealed record ResolvedStack(
         {
             Unset = { unset.Select(each => each.Name).Distinct() }, Home = StackHomes.After(State, Spec, project.Home),
         };
+        if (State.FormatLevel >= FormatLevel.Sixth)
+            record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
         var isRecorded = (!IsEdit || TextVersion.Length > 0) && State.FormatLevel >= FormatLevel.Fifth;
-        return this with { Facts = Facts with { Unset = unset }, Project = isRecorded ? record : null };
+        var facts = Facts with { Unset = unset, VariableFiles = project.VariableFiles };
+        return this with { Facts = facts, Project = isRecorded ? record : null };
     }
+
+    private static bool IsShort(KeyValuePair<string, string> origin) =>
+        Math.Max(origin.Key.Length, origin.Value.Length) <= NameLengthMost;
 
     public ResolvedStack Remark(FindingKind kind, IEnumerable<string> sentences) =>
         this with { Facts = Facts with { Remarks = [.. Facts.Remarks, .. ChangeFinding.NotesOf(kind, sentences)] } };

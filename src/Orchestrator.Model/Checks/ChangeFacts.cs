@@ -15,6 +15,9 @@ public sealed record ChangeFacts
 
     public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];
 
+    /// <summary>The names of the project's files of variables, such as ".env".</summary>
+    public IReadOnlyList<string> VariableFiles { get; init; } = [];
+
     /// <summary>The secrets, configs and files that would become cipher text, such as "secret password".</summary>
     public IReadOnlyList<string> CipherTexts { get; init; } = [];
 
