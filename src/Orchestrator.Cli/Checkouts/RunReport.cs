@@ -48,6 +48,7 @@ internal sealed class RunReport(GitSources.GitSourcesClient api, CheckoutStack c
             Paths = { _isValid ? new OfferedProject(project).Offer.Paths.Select(WithoutFiles) : [] },
             BuiltImages = { builds.SelectMany(build => build.Tags.Append(build.Image)) },
             UnsetTexts = { UnsetTextsOf(project) },
+            UnsetNames = { project.Facts.Unset.Select(unset => unset.Name).Except(["HOME"]) },
         });
     }
 

@@ -21,8 +21,11 @@ internal sealed class RunCheck(SourceLookup lookup, StackCalls stacks)
             || GitRuns.FindRun(state, caller.Login) is not { IsRepair: false } run)
             return new Nothing();
         var (source, findings) = (caller.Login!.Run.Source, request.Findings ?? new RunFindings());
-        if (run.IsForced)
-            findings.Needs.Clear();
+        bool IsOptional(StackNeed need) => need.Kind == StackNeedKind.Variable
+            && request.UnsetNames.Contains(need.Name) && RunNeeds.MayStayUnset(state, run, need.Name);
+        var needs = run.IsForced ? [] : findings.Needs.Where(need => !IsOptional(need)).ToList();
+        findings.Needs.Clear();
+        findings.Needs.Add(needs);
         if (run.Pull is null && request.Spec is { } spec && IsWellFormed(spec, run))
             findings.Needs.Add(FindPermits(state, request, caller).Concat(RunNeeds.FindExternal(state, spec)));
 

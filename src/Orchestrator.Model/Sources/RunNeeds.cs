@@ -39,6 +39,18 @@ public static class RunNeeds
 
     public static bool IsVariable(StackNeed need) => need.Kind is StackNeedKind.Variable or StackNeedKind.EnvFile;
 
+    /// <summary>Returns whether a run may use an empty text for a variable. Only the first run of a stack must have
+    /// all of them, because the findings of later ones show a value that would be lost.</summary>
+    public static bool MayStayUnset(ClusterState state, GitRun run, string variable)
+    {
+        if (state.Stacks.GetValueOrDefault(run.Pull?.Parent ?? run.Stack) is not { } stack)
+            return false;
+        if (stack.Project?.Unset.Contains(variable) == true)
+            return true;
+        // Earlier releases have not recorded which variables the parent of a preview lacks.
+        return run.Pull is null ? stack.Origins.Any(origin => origin.Way == ApplyWay.Source) : stack.Project is null;
+    }
+
     public static string WordOf(StackNeedKind kind) =>
         kind == StackNeedKind.EnvFile ? "env_file" : $"{kind}".ToLowerInvariant();
 
