@@ -24,8 +24,13 @@ internal sealed class PathSurvey(
                 facts.Directory = await ExamineDirectoryAsync(path, question);
         }
         foreach (var name in request.Surveyed)
-            if (directories.Survey(name) is { } survey)
-                response.Surveys[name] = survey;
+        {
+            if (directories.Survey(name) is not { } survey)
+                continue;
+            survey.IsUnchanged = survey is { IsEmpty: false, IsData: false }
+                && request.MountedMs.TryGetValue(name, out var mountedMs) && directories.IsUnchanged(name, mountedMs);
+            response.Surveys[name] = survey;
+        }
         return response;
     }
 

@@ -66,7 +66,8 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     /// <summary>Tells whether a volume or a path has data. Returns null if its directory is missing.</summary>
     public DataSurvey? Survey(string asked)
     {
-        var (name, part) = asked.Split(ChangeFacts.PartSeparator, 2) is [var top, var inner] ? (top, inner) : (asked, "");
+        var (name, part) =
+            asked.Split(ChangeFacts.PartSeparator, 2) is [var top, var inner] ? (top, inner) : (asked, "");
         if (part.Split('/').Contains(".."))
             return null;
         if (volumes.Identify(name) is null || volumes.PathOf(name) is var path && !Directory.Exists(path))
@@ -76,6 +77,18 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         using var whole = SharedTree.Open(path);
         return sent is null || (sent.IsData && part.Length > 0)
             ? new DataSurvey { IsEmpty = HasOnly(whole, [], part) } : sent;
+    }
+
+    /// <summary>Returns whether all files are older than the first mount. A volume counts from the moment at which it
+    /// had the files of its image.</summary>
+    public bool IsUnchanged(string name, long mountedMs)
+    {
+        var sinceMs = PathStore.IsPath(name) ? mountedMs
+            : volumes.Find(name) is { Arrival: null } info ? info.FilledAtUnixMs : 0;
+        using var tree = SharedTree.Open(volumes.PathOf(name));
+        bool IsOlder(FileStatus? status) =>
+            status is { } found && (found.ModifiedSeconds * 1000) + (found.ModifiedNanoseconds / 1_000_000) <= sinceMs;
+        return sinceMs > 0 && IsOlder(tree.Top.Status("."u8)) && HoldsForAll(tree, "", (_, status) => IsOlder(status));
     }
 
     public bool HasRecord(string path) => Load(path) is not null;
@@ -108,15 +121,18 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         });
 
     // Programs and images often make empty directories, which are no data.
-    private static bool HasOnly(SharedTree tree, ICollection<string> sent, string part)
+    private static bool HasOnly(SharedTree tree, ICollection<string> sent, string part) =>
+        HoldsForAll(tree, part, (name, status) => status?.Kind == FileKind.Directory || sent.Contains(name));
+
+    private static bool HoldsForAll(SharedTree tree, string part, Func<string, FileStatus?, bool> condition)
     {
         var open = new Stack<string>(tree.EntriesOf(part));
         for (var count = 0; open.TryPop(out var name); count++)
         {
-            var isDirectory = tree.StatusOf(name)?.Kind == FileKind.Directory;
-            if (count > SurveyedMost || !(isDirectory || sent.Contains(name)))
+            var status = tree.StatusOf(name);
+            if (count > SurveyedMost || !condition(name, status))
                 return false;
-            foreach (var inner in isDirectory ? tree.EntriesOf(name) : [])
+            foreach (var inner in status?.Kind == FileKind.Directory ? tree.EntriesOf(name) : [])
                 open.Push(inner);
         }
         return true;

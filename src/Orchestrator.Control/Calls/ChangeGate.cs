@@ -18,7 +18,7 @@ internal sealed class ChangeGate(ReplicatedStore store)
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
 
     /// <summary>Asks a node about some of its volumes. The result is empty if it does not answer.</summary>
-    public Func<Node, IEnumerable<string>, CancellationToken, Task<IDictionary<string, DataSurvey>>>? AskNode
+    public Func<Node, ExaminePathsRequest, CancellationToken, Task<IDictionary<string, DataSurvey>>>? AskNode
     {
         get;
         set;
@@ -117,7 +117,8 @@ internal sealed class ChangeGate(ReplicatedStore store)
         var answers = new ConcurrentDictionary<(string Volume, string NodeId), DataSurvey>();
         async Task AskAsync(Node node, IEnumerable<string> volumes)
         {
-            foreach (var (volume, survey) in await AskNode(node, volumes.Take(MaxSurveyed), stop))
+            var request = Surveys.RequestFor(state, node, volumes.Take(MaxSurveyed));
+            foreach (var (volume, survey) in await AskNode(node, request, stop))
                 answers[(volume, node.Id)] = survey;
         }
         await Task.WhenAll(asked.Where(each => state.Nodes.ContainsKey(each.NodeId))

@@ -44,11 +44,11 @@ internal static class NodeFindings
 
     /// <summary>Asks one node whether some volumes have data.</summary>
     public static async Task<IDictionary<string, DataSurvey>> SurveyAsync(
-        NodeRelay relay, Node node, IEnumerable<string> volumes, CancellationToken cancellation)
+        NodeRelay relay, Node node, ExaminePathsRequest request, CancellationToken cancellation)
     {
         using var limit = new TimeLimit(s_patienceForData, cancellation);
         var answer = BuildNodes.FindObstacle(node) is not null ? null
-            : await AskAsync(relay, node, new ExaminePathsRequest { Surveyed = { volumes } }, limit.Token);
+            : await AskAsync(relay, node, request, limit.Token);
         return (answer ?? new ExaminePathsResponse()).Surveys;
     }
 

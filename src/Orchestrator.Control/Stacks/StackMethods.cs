@@ -16,7 +16,7 @@ internal static class StackMethods
         var resolver =
             new StackResolver(parts.Store, images, new(relay, parts.Key, parts.Time), parts.Key, parts.Leader);
         var stacks = new StackCalls(parts.Store, parts.Proposals, images, resolver);
-        parts.Proposals.Gate.AskNode = (node, volumes, stop) => NodeFindings.SurveyAsync(relay, node, volumes, stop);
+        parts.Proposals.Gate.AskNode = (node, request, stop) => NodeFindings.SurveyAsync(relay, node, request, stop);
         BindStacks(api, parts, stacks);
         BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));
         BindServices(api, new(parts.Store, parts.Proposals, parts.Leader));

@@ -27,6 +27,10 @@ public sealed record VolumeInfo(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool StaysInPool { get; init; }
 
+    /// <summary>The time at which the files of the image were complete. It is 0 if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long FilledAtUnixMs { get; init; }
+
     private const string FileName = "volume.json";
 
     internal static VolumeInfo Load(string directory)

@@ -121,7 +121,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         try
         {
             fill(Path.Combine(unfinished, "_data"));
-            info.Save(unfinished);
+            (info with { FilledAtUnixMs = Now }).Save(unfinished);
             FlushFilled(Path.Combine(unfinished, "_data"));
             DurableFile.Rename(unfinished, DirectoryOf(name));
         }
@@ -140,6 +140,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
             Fill(image, imagePath, unfinished);
             FlushFilled(unfinished);
             FileSystem.Rename(unfinished, PathOf(name));
+            info = info with { FilledAtUnixMs = Now };
         }
         (info with { Unfilled = false }).Save(DirectoryOf(name));
     }

@@ -31,4 +31,6 @@ public sealed record ChangeFacts
     public Func<string, string, DataSurvey?> Survey { get; init; } = (_, _) => null;
 
     internal bool IsEmpty(string volume, VolumeCopy copy) => Survey(volume, copy.NodeId)?.IsEmpty == true;
+
+    internal bool IsUnchanged(string volume, VolumeCopy copy) => Survey(volume, copy.NodeId)?.IsUnchanged == true;
 }

@@ -87,10 +87,14 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
     {
         var text = new PartingText(stack, parting, IsStillMounted(parting.Data));
         if (!parting.IsContinued(State) && !facts.IsEmpty(parting.Data.Volume.Name, parting.Data.Copy))
-            yield return text.OtherData();
+            yield return IsOnlyRead(parting.Data) ? text.NewFiles() : text.OtherData();
         if (parting.LosesBackups(State))
             yield return text.NoBackups();
     }
+
+    // The code of a release, or files that an image has brought, are no data. A database always counts as data.
+    private bool IsOnlyRead(WrittenData data) =>
+        facts.IsUnchanged(data.Volume.Name, data.Copy) && !DatabaseFiles.IsDatabase(data.Mount);
 
     private IEnumerable<ChangeFinding> OfInnerMounts(ServiceChange service) =>
         from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []

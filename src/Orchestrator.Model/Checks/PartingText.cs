@@ -18,6 +18,10 @@ internal sealed class PartingText(StackChange stack, Parting parting, bool isSti
     public ChangeFinding OtherData() =>
         Create(FindingKind.OtherData, $"service {parting.Service} {Loss()} on {Node}{Cause()}", Remedy());
 
+    public ChangeFinding NewFiles() => new ChangeFinding(
+        FindingKind.NewFiles, Old.Volume,
+        $"service {parting.Service} no longer gets the files at {Old.Target} on {Node}, which it has never changed");
+
     public ChangeFinding NoBackups() => Create(
         FindingKind.NoBackups,
         $"service {parting.Service} would have no backups, because the schedule saves {Described}, and not "

@@ -35,6 +35,8 @@ public sealed class MountRiskTests
         ["18"] = () => Db(new() { Source = "data", Target = "/pg" }),
         ["18 with the old mount"] = () =>
             Db(new() { Source = "data", Target = "/pg/data" }).With(spec => spec.Container.UnnamedVolumes.Add("/pg")),
+        ["database"] = () => Db(new() { Source = "data", Target = "/var/lib/mysql" }),
+        ["other database"] = () => Db(new() { Source = "files", Target = "/var/lib/mysql" }),
         ["nothing"] = () => Specs.Service("db"),
     };
 
@@ -94,6 +96,18 @@ public sealed class MountRiskTests
         _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsEmpty = isEmpty } };
 
         Assert.Equal(risks, _shop.Apply(s_specs["other volume"]()).Count);
+    }
+
+    [Theory]
+    [InlineData("path", "other path", "new-files")]
+    [InlineData("volume", "other volume", "new-files")]
+    [InlineData("database", "other database", "other-data")]
+    public void Files_that_nothing_has_changed_are_no_data(string before, string after, string kind)
+    {
+        _shop.Apply(s_specs[before]());
+        _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsUnchanged = true } };
+
+        Assert.Equal(kind, Assert.Single(_shop.Find(_shop.Put("shop", s_specs[after]()))).Kind.Name);
     }
 
     [Fact]

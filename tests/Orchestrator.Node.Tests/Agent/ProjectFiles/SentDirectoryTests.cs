@@ -30,6 +30,22 @@ public sealed class SentDirectoryTests : IDisposable
     public void Dispose() => FileTree.Delete(_top);
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData("d/c", false)]
+    [InlineData("d", false)]
+    [InlineData(".", false)]
+    public void A_path_is_unchanged_while_all_its_entries_are_older_than_the_mount(string changed, bool isUnchanged)
+    {
+        Directory.CreateDirectory($"{Config}/d");
+        File.WriteAllText($"{Config}/d/c", "code");
+        var mounted = DateTimeOffset.UtcNow;
+        if (changed.Length > 0)
+            File.SetLastWriteTimeUtc($"{Config}/{changed}", mounted.UtcDateTime.AddSeconds(1));
+
+        Assert.Equal(isUnchanged, Directories.IsUnchanged(Config, mounted.ToUnixTimeMilliseconds()));
+    }
+
+    [Theory]
     [InlineData("", true, false)]
     [InlineData("cache/ cache/empty/", true, false)]
     [InlineData("d/own=x", false, false)]
