@@ -13,14 +13,30 @@ internal sealed class FollowedStacks(Proposals proposals)
 {
     private const string ImageField = "image: ";
 
+    /// <summary>Resolves a stack. A commit looks up the tags of only those services that it changes, and only the
+    /// resolved spec shows which these are.</summary>
+    public static async Task<ResolvedStack> ResolveAsync(
+        ImageHints hints, StackSpec? spec, ClusterState state, Caller caller,
+        Func<ImageHints, Task<ResolvedStack>> resolve)
+    {
+        var held = Hold(hints, spec?.Services ?? [], state, caller);
+        var stack = await resolve(held);
+        if (held.Held.Count == 0)
+            return stack;
+        var unchanged = spec!.Services.ExceptBy(GitRuns.FindEdited(stack.State, stack.Spec), service => service.Name);
+        var fewer = Hold(hints, unchanged, state, caller);
+        return fewer.Held.Count == held.Held.Count ? stack : await resolve(fewer);
+    }
+
     /// <summary>Keeps a run at the images of its plan, of its repair or of the running services, although their tags
     /// may have moved. Only a preview, or a run that a user has asked for, looks all tags up.</summary>
-    public static ImageHints Hold(ImageHints hints, StackSpec? spec, ClusterState state, Caller caller)
+    private static ImageHints Hold(
+        ImageHints hints, IEnumerable<ServiceSpec> services, ClusterState state, Caller caller)
     {
         if (FindRun(state, caller) is not { } run)
             return hints;
-        var kept = spec is null || run is not { Pull: null, AskedBy: "" } ? []
-            : spec.Services.Where(s => !hints.FromRegistry.Contains(s.Name) && !hints.Unbuilt.Contains(s.Name));
+        var kept = run is not { Pull: null, AskedBy: "" } ? []
+            : services.Where(s => !hints.FromRegistry.Contains(s.Name) && !hints.Unbuilt.Contains(s.Name));
         var running = GitRuns.RunningDigests(state, run.Stack, kept);
         var held = run.Images.UnionBy(running, digest => digest.Key).ToDictionary();
         return hints with { Held = held, IsRepair = run.IsRepair };

@@ -27,12 +27,12 @@ internal sealed class StackCalls(
     public async Task<PlanStackResponse> PlanAsync(
         PlanStackRequest request, ApplyWay way, Caller caller, CancellationToken cancellation)
     {
-        var hints = FollowedStacks.Hold(
-            new ImageHints([], request.FromRegistry, request.Unbuilt) { KeepsStored = request.KeepsStored },
-            request.Spec, store.State, caller);
-        hints = hints with { IsText = way == ApplyWay.Text };
-        var stack = await resolver.ResolveAsync(
-            request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
+        var hints = new ImageHints([], request.FromRegistry, request.Unbuilt)
+        {
+            KeepsStored = request.KeepsStored, IsText = way == ApplyWay.Text,
+        };
+        var stack = await FollowedStacks.ResolveAsync(hints, request.Spec, store.State, caller, held =>
+            resolver.ResolveAsync(request.Spec, request.Files, held, caller, cancellation, options: request.Preview));
         stack = (stack with { IsEdit = request.KeepsStored }).With(request.Project);
         var put = new Operation { PutStack = PutOf(stack, caller) };
         var trial = new Change { NowMs = proposals.NowMs, Operations = { put } };
@@ -66,12 +66,12 @@ internal sealed class StackCalls(
     {
         await _expected.CheckAsync(request, caller, cancellation);
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
-        var hints = FollowedStacks.Hold(
-            new ImageHints(request.BuiltImages, request.FromRegistry, []) { KeepsStored = request.KeepsStored },
-            request.Spec, store.State, caller);
-        hints = hints with { IsText = way == ApplyWay.Text };
-        var stack = await resolver.ResolveAsync(
-            request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
+        var hints = new ImageHints(request.BuiltImages, request.FromRegistry, [])
+        {
+            KeepsStored = request.KeepsStored, IsText = way == ApplyWay.Text,
+        };
+        var stack = await FollowedStacks.ResolveAsync(hints, request.Spec, store.State, caller, held =>
+            resolver.ResolveAsync(request.Spec, request.Files, held, caller, cancellation, options: request.Preview));
         stack = stack with
         {
             Way = way,

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Findings;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 

@@ -2,7 +2,6 @@ using Orchestrator.Model.Findings;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
-using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -37,7 +36,7 @@ internal sealed class SpecChecks(StackChange stack)
         .. ChangeFinding.NotesOf(FindingKind.Standby, StandbyRules.Warnings(Examined, State)),
         .. ChangeFinding.NotesOf(FindingKind.Isolation, IsolationFindings.Warnings(State, Examined)),
         .. ImportChecks.Of(State, Examined), .. LabelChecks.Of(State, Examined), .. OutageChecks.Of(State, Examined),
-        .. DeviceVolumes.Warnings(Examined),
+        .. DeviceVolumes.Warnings(Examined), .. OfOlderSiblings(),
     ];
 
     // A return to an earlier version is the way out of trouble, so nothing refuses it here.
@@ -46,6 +45,18 @@ internal sealed class SpecChecks(StackChange stack)
         .. ScaleObstacles.Of(State, Examined), .. DeviceVolumes.Errors(State, Examined),
         .. GlobalPlatforms.Errors(State, Examined), .. IsPart ? LabelChecks.OfSharedMiddlewares(State, Examined) : [],
     ];
+
+    // A commit looks up the tag of a service that it edits, but not that of a worker with the same image.
+    private IEnumerable<ChangeFinding> OfOlderSiblings() =>
+        from edited in stack.Put?.Origin is null || stack.IsReturn ? [] : stack.Services
+        let image = edited.After.Container
+        where image.ImageDigest != edited.Before?.Spec.Container.ImageDigest
+        from other in stack.Staying
+        where other.Container.Image == image.Image && other.Container.ImageDigest != image.ImageDigest
+        select new ChangeFinding(
+            FindingKind.Images, other.Name,
+            $"service {other.Name} keeps its digest of {image.Image}, while service {edited.After.Name} gets another",
+            "give both `pull_policy: always` if each commit must update them");
 
     private IEnumerable<ChangeFinding> OfStoppedServices()
     {

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Sources;
@@ -68,6 +70,18 @@ public static class GitRuns
         return specs.Where(spec => spec.Container is { } own && running.Contains(own.Image) && !own.Image.Contains('@'))
             .DistinctBy(KeyOf).ToDictionary(KeyOf, spec => running[spec.Container.Image]
                 .OrderBy(other => other.Name != spec.Name).First().Container.ImageDigest);
+    }
+
+    /// <summary>Returns the names of the services that a resolved spec adds or edits, apart from their digests. The
+    /// first apply under a stack's new name edits none.</summary>
+    public static List<string> FindEdited(ClusterState state, StackSpec spec)
+    {
+        bool IsEdited(ServiceSpec next, StackSpec applied) =>
+            applied.Services.FirstOrDefault(service => service.Name == next.Name) is not { } old
+            || ServiceFields.Differences(old.WithDigest(next.Container.ImageDigest, next.ImagePlatforms), next)
+                .Count > 0;
+        return state.Stacks.GetValueOrDefault(spec.Name) is not { } stack ? []
+            : [.. spec.Services.Where(service => IsEdited(service, stack.Spec)).Select(service => service.Name)];
     }
 
     /// <summary>Two services may run different digests of one tag, because each has its own policy.</summary>

@@ -21,4 +21,17 @@ public sealed class RunningDigestTests
 
         Assert.Equal(["added db:17 old", "b db:17 new"], held.Select(each => $"{each.Key} {each.Value}").Order());
     }
+
+    [Fact]
+    public void A_commit_edits_the_services_that_differ_in_more_than_their_digests()
+    {
+        var cluster = new FakeCluster();
+        var (app, db) = (Specs.Service("app").WithDigest("one", []), Specs.Service("db").WithDigest("one", []));
+        cluster.Apply(app, db);
+        var release = app.Clone().With(spec => spec.Container.Environment["RELEASE"] = "2");
+
+        var next = Specs.Stack("shop", release, db.WithDigest("updated", []), Specs.Service("added"));
+
+        Assert.Equal(["app", "added"], GitRuns.FindEdited(cluster.State, next));
+    }
 }
