@@ -14,6 +14,7 @@ cd "$(dirname "$0")/.."
 . scripts/testing/suites.sh
 . scripts/testing/slow-parts.sh
 . scripts/testing/changes.sh
+. scripts/testing/promises.sh
 # A run must not depend on the settings of an earlier experiment.
 unset ORC_GOLDEN ORC_SEARCH ORC_LAB STORE_HOST_PROGRAM
 
@@ -40,14 +41,13 @@ check_dashboard() { check scripts/testing/check-types.sh; dashboard_suite; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
 publish() { # plain|quick [--no-build]
-  quietly scripts/publish.sh "--$1" "${@:2}" && cp -r "out/$1" "$ORC_BIN" && chmod -R a+rX "$work"
+  quietly scripts/publish.sh "--$1" "${@:2}" && cp -rT "out/$1" "$ORC_BIN" && chmod -R a+rX "$work"
 }
 publish_quickly() { publish quick --no-build; }
 
 # A test without a slow part is in the gate, unless it has the mark AfterGate.
 short() { suite "$1" -trait- 'Part=*' "${chosen_side[@]}" "${@:2}"; } # DIRECTORY [OPTION...]
 unit() { short "tests/Orchestrator.$1.Tests" "${@:2}"; } # SUBJECT [OPTION...]
-cluster() { short integration/Orchestrator.Integration "$@"; } # [OPTION...]
 chosen_side=()
 
 # A suite counts its own failures, so the next one runs in any case.
@@ -55,19 +55,18 @@ test_without_programs() {
   lint
   check_dashboard
   unit Model -maxThreads 1
+  unit Images
+  unit Http
 }
 
 test_units() {
-  unit Http
   unit Cli
-  unit Images
   unit Node
   unit Control
   short tests/Orchestrator.Simulation -maxThreads 1
 }
 
-test_cluster() { cluster -trait- Detects=failures; }
-test_failures() { cluster -trait Detects=failures; }
+test_cluster() { short integration/Orchestrator.Integration -trait- Detects=failures; }
 
 gate() {
   local chosen_side=(-trait- Gate=after)
@@ -80,6 +79,9 @@ gate() {
 test_servers() {
   unit Control -maxThreads 4
   unit Cli
+  may_be_empty=1 unit Http
+  may_be_empty=1 unit Images
+  read_released_examples
   check scripts/releasing/site.sh
 }
 
@@ -90,6 +92,7 @@ test_machines() {
   suite tests/Orchestrator.Conformance -trait- 'Part=*'
 }
 
+test_failures() { suite integration/Orchestrator.Integration -trait- 'Part=*' -trait Detects=failures; }
 test_kills() { ORC_ROUNDS=1 suite tests/Orchestrator.Durability -trait- 'Part=*'; }
 
 # With AFTER_GATE, the gate has just passed. Its build and its programs are used, and its results count, too.

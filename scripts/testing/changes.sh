@@ -6,7 +6,7 @@ test_changes() { # COMMIT
   export ORC_BIN=${work:?}/bin
   step lint 60 lint
   for project in $(cut -d/ -f1,2 <<<"$files" | sort -u); do
-    mapfile -t classes < <(grep "^$project/" <<<"$files" | sed -E 's|.*/(.*)\.cs|-class\n*.\1|')
+    mapfile -t classes < <(grep "^$project/" <<<"$files" | as_class_options)
     step "$(basename "$project")" 120 test_classes "$project" "${classes[@]}"
   done
   if changed_files "$1" | grep -qE '\.(tsx?|proto)$'; then step dashboard 60 test_dashboard; fi

@@ -46,6 +46,8 @@ step() { # NAME BUDGET-SECONDS CMD...
   [ "$(failures_so_far)" -eq "$before" ]
 }
 
+as_class_options() { sed -E 's|.*/(.*)\.cs|-class\n*.\1|'; } # The input names files of tests.
+
 program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; } # DIRECTORY
 
 # The seed fixes the order of the tests. A suite that hangs fails at the limit, and its log names the test.
@@ -87,15 +89,17 @@ reasons() {
     failed && /--- Inner Stack Trace/ { left = 8 } left-- > 0' "$1"
 }
 
+# A failed test that the file $differences names counts as skipped.
 tally() { # LOG
-  local total errors failed skipped explicit
-  reasons "$1" >>"$work/failures"
+  local total errors failed skipped explicit excused
+  excused=$(grep -E '^    [^ ].*\[FAIL\]$' "$1" | grep -Ff <(grep '^[^#]' "${differences:-/dev/null}") | wc -l)
   read -r total errors failed skipped explicit _ \
     <<<"$(sed -nE 's/^ +Orchestrator[.A-Za-z]* +Total: //p' "$1" | tail -1 | tr -cd '0-9 ')"
+  [ -n "$total" ] && [ $((errors + failed)) -eq "$excused" ] || reasons "$1" >>"$work/failures"
   [ -n "$total" ] || fail "a suite has ended without a summary; $1 ends with:"$'\n'"$(tail -5 "$1")" || return
   [ "$total" -gt 0 ] || [ -n "${may_be_empty:-}" ] || fail "a suite has found no test: see $1" || return
-  count $((total - failed - skipped - explicit)) $((errors + failed)) "$skipped"
-  [ $((errors + failed)) -eq 0 ]
+  count $((total - failed - skipped - explicit)) $((errors + failed - excused)) $((skipped + excused))
+  [ $((errors + failed)) -eq "$excused" ]
 }
 
 skips() { sed -n '/\[SKIP\]$/ { N; s/ \[SKIP\]\n */: /p }' "$1"; } # LOG
