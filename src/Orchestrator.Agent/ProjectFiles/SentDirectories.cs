@@ -6,8 +6,8 @@ using Orchestrator.Engine.Volumes;
 using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 

@@ -3,10 +3,10 @@ using System.Text;
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Previews;

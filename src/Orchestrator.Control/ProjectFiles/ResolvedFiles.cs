@@ -1,7 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.ProjectFiles;
 

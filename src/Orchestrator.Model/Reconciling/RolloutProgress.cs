@@ -1,7 +1,7 @@
 using System.Globalization;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
