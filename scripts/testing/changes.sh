@@ -3,7 +3,8 @@
 test_changes() { # COMMIT
   local files project classes parts
   files=$(scripts/testing/changed-tests.sh "$1") || exit 2
-  export ORC_BIN=${work:?}/bin
+  ReleasedProjects=$(released_projects)
+  export ReleasedProjects ORC_BIN=${work:?}/bin
   step lint 60 lint
   for project in $(cut -d/ -f1,2 <<<"$files" | sort -u); do
     mapfile -t classes < <(grep "^$project/" <<<"$files" | as_class_options)
