@@ -25,7 +25,7 @@ internal sealed class ChangeGate(ReplicatedStore store)
     }
 
     /// <summary>Returns the findings of a change that is only planned.</summary>
-    /// <exception cref="Grpc.Core.RpcException">One of them is a refusal.</exception>
+    /// <exception cref="Grpc.Core.RpcException">The change has a finding that is a refusal.</exception>
     public async Task<IReadOnlyList<ChangeFinding>> FindAsync(Change change, ChangeFacts facts, CancellationToken stop)
     {
         var (findings, _) = await ExamineAsync(store.State, change, facts, stop);
