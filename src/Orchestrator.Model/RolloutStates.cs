@@ -29,4 +29,13 @@ public static class RolloutStates
     public static string? FindOtherVersion(this Service service, ulong expected) =>
         expected == 0 || expected == service.SpecRevision ? null
             : $"service {service.Id} has changed to version {service.Version} meanwhile; look at that version first";
+
+    /// <summary>Returns the spec of the replica's version. Unlike the replica's own, it has all later edits.</summary>
+    public static ServiceSpec SpecOf(this Service service, Replica replica) =>
+        replica.SpecRevision == service.SpecRevision ? service.Spec
+            : service.VersionOf(replica)?.Spec ?? replica.Spec;
+
+    /// <summary>Returns null if the replica has the current version, or one that the service no longer keeps.</summary>
+    public static ServiceVersion? VersionOf(this Service service, Replica replica) =>
+        service.History.LastOrDefault(version => version.SpecRevision == replica.SpecRevision);
 }

@@ -53,6 +53,9 @@ internal interface IReplicaMachine
     Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
         Task.FromResult<string?>("cannot run on this machine");
 
+    /// <inheritdoc cref="Networking.ListeningPorts.List"/>
+    IReadOnlyCollection<int>? ListOpenPorts(string replicaId) => null;
+
     /// <returns>Null if the container has no health check and no probes.</returns>
     ProbePlan? ProbesOf(ContainerSpec spec);
 

@@ -13,6 +13,7 @@ public static class ReplicaOutcome
         var final = last.Clone();
         final.Pid = 0;
         final.NotReady = false;
+        final.MissingPorts.Clear();
         final.FinishedMs = exit?.FinishedAtUnixMs ?? nowMs;
         final.ExitCode = exit?.ExitCode ?? 0;
         final.OomKilled = exit?.OomKilled ?? false;

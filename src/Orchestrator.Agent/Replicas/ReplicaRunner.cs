@@ -4,6 +4,7 @@ using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Units;
@@ -44,6 +45,7 @@ internal sealed class ReplicaRunner : IDisposable
     private volatile bool _begins;
     private bool _released;
     private bool _monitored;
+    private bool _watchesPorts;
 
     public ReplicaRunner(IReplicaMachine machine, TimeProvider time, FileTurns files, ReplicaRecord record)
     {
@@ -93,7 +95,7 @@ internal sealed class ReplicaRunner : IDisposable
             _machine.Save(_record);
         }
         if (assignment.ReadinessMs > Observed.ReadinessMs)
-            Observe(Observed.WithReadinessAfter(assignment.ReadinessMs));
+            Change(known => known.WithReadinessAfter(assignment.ReadinessMs));
         if (assignment.GivenUp)
             Kill();
         SetGoal(ReplicaFacts.GoalOf(assignment));
@@ -267,6 +269,7 @@ internal sealed class ReplicaRunner : IDisposable
         if (state == ContainerState.Running)
         {
             Monitor(container, cancellationToken);
+            WatchPorts(cancellationToken);
             _deadline.Keep(Assignment.Spec.Job, container, Wake, cancellationToken);
             return EndOfOwner is { } owner ? Task.WhenAny(container.Ended, owner) : container.Ended;
         }
@@ -361,7 +364,7 @@ internal sealed class ReplicaRunner : IDisposable
         running.Health = _machine.ProbesOf(Assignment.Spec.Container)?.First ?? Model.Health.None;
         if (_machine.FindAttachment(Id) is { } attachment)
             running = running.With(attachment);
-        Observe(running);
+        Observe(PortReports.Begin(running, Assignment.AwaitedPorts));
     }
 
     private async Task StopAsync(IContainer container, CancellationToken cancellationToken)
@@ -405,6 +408,13 @@ internal sealed class ReplicaRunner : IDisposable
         _released = true;
     }
 
+    private void WatchPorts(CancellationToken cancellationToken)
+    {
+        if (!_watchesPorts)
+            new PortWatch(_machine, Assignment, Change, _time).RunAsync(cancellationToken).Detach();
+        _watchesPorts = true;
+    }
+
     private void Monitor(IContainer container, CancellationToken cancellationToken)
     {
         if (_monitored || _machine.ProbesOf(Assignment.Spec.Container) is not { } plan)
@@ -443,10 +453,20 @@ internal sealed class ReplicaRunner : IDisposable
     {
         if (ReplicaFacts.IsFinal(Observed.State))
             return;
-        var changed = plan.After(Observed, kind, health, output, Now);
-        Observe(changed);
+        var changed = Change(known => plan.After(known, kind, health, output, Now));
         _unhealthy ??= changed.WhyUnhealthy();
         Wake();
+    }
+
+    // The probes and the watch of the ports run at once, and none may overwrite the result of another.
+    private Observed Change(Func<Observed, Observed> change)
+    {
+        lock (_lock)
+        {
+            if (change(Observed) is var next && !next.Equals(Observed))
+                Observe(next);
+            return Observed;
+        }
     }
 
     private void Observe(Observed observed)
@@ -455,7 +475,8 @@ internal sealed class ReplicaRunner : IDisposable
         {
             if (!observed.Follows(Observed))
                 return;
-            var told = observed.State > Observed.State || observed.Health != Observed.Health || observed.ReadinessMs != Observed.ReadinessMs;
+            var told = observed.State > Observed.State || observed.Health != Observed.Health
+                || observed.ReadinessMs != Observed.ReadinessMs || !observed.OpenPorts.Equals(Observed.OpenPorts);
             _record = _record with { Observed = observed };
             // Save only Running and later states. A restarted agent can derive the earlier ones from the state of the
             // container.

@@ -67,6 +67,9 @@ internal sealed class ReplicaSurroundings(
 
     public Attachment? FindAttachment(string replicaId) => Networks.Find(replicaId);
 
+    public IReadOnlyCollection<int>? ListOpenPorts(string replicaId) =>
+        Networks.Find(replicaId) is { } attachment ? ListeningPorts.List(attachment.NetnsPath) : null;
+
     public void Report(string replicaId, Observed observed)
     {
         reports.Put(replicaId, observed);

@@ -1,17 +1,14 @@
 using System.Globalization;
-using System.Net;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Linux;
-using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Sleeping;
 
-/// <summary>Lets a command wait until the program of a woken replica listens. It asks the kernel, so that the program
-/// gets no connection that no client has made.</summary>
+/// <summary>Lets a command wait until the program of a woken replica listens.</summary>
 internal sealed class ListenerWait(
     DataPlane dataPlane, ReplicaTable replicas, ReplicaSurroundings around, TimeProvider time)
 {
@@ -27,23 +24,9 @@ internal sealed class ListenerWait(
             return;
         var known = PortsOf(replica.Spec);
         var startMs = time.NowMs() - Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - runner.Observed.StartedMs);
-        while (runner.Observed.State == ReplicaState.Running && ListOpen(attachment.NetnsPath) is { } open
+        while (runner.Observed.State == ReplicaState.Running && ListeningPorts.List(attachment.NetnsPath) is { } open
             && !CommandDelay.IsOver(known, open, time.NowMs() - startMs, sleep.TimeoutMs))
             await Task.Delay(Pause, time, stop);
-    }
-
-    /// <returns>Null if the kernel cannot list sockets, or the replica is gone.</returns>
-    internal static List<int>? ListOpen(string netnsPath)
-    {
-        try
-        {
-            using var sockets = Namespaces.InNetwork(netnsPath, () => new ListenerSocket());
-            return [.. sockets.ListTcp().Where(each => !IPAddress.IsLoopback(each.Address)).Select(each => each.Port)];
-        }
-        catch (LinuxException)
-        {
-            return null;
-        }
     }
 
     private List<int> PortsOf(ServiceSpec spec)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
@@ -284,6 +285,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         FoundVolumes = { VolumeNames.FoundBy(state, replica).ToDictionary(StringComparer.Ordinal) },
         Identities = { NodeDataOrders.IdentitiesOf(state, replica) },
         SharedPaths = { VolumeNames.SharedBy(state, replica) },
+        AwaitedPorts = { AwaitedPorts.Of(state, replica) },
     };
 
     private Assignment AssignmentOf(FoundReplica held) => new()

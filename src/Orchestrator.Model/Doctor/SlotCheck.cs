@@ -59,7 +59,7 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
             {
                 Lost = IsLost(node) ? node : null,
             };
-        if (Newest.State() == ReplicaState.Running && Newest.Observed.NotReady)
+        if (Newest.Observed is { State: ReplicaState.Running, NotReady: true, MissingPorts.Count: 0 })
             return new SlotTrouble(
                 $"its readiness probe fails{(Newest.Observed.Message is { Length: > 0 } said ? $": {said}" : "")}",
                 $"correct what the program lacks, or the probe in x-orc-probes; `orc logs {service.Id}` may say which")

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
@@ -63,6 +64,8 @@ public static class HoldingsCheck
         observed.Message =
             remarks.Within(ShortText.MessageMost, observed.Message, $"the message of replica {replica.ReplicaId}");
         observed.Message = ReportedWords.Protect(observed);
+        // A restored cluster may have an earlier format level. The node's next report has the ports again.
+        PortReports.Limit(observed, FormatLevel.First);
         observed.Addresses.Clear();
         foreach (var (network, address) in replica.Observed.Addresses.Take(AddressesMost))
             if (NetworkNames.IsGood(network) && address.Length <= AddressMost)

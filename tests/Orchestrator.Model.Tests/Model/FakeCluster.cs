@@ -18,6 +18,8 @@ internal sealed class FakeCluster
 {
     public const long StepMs = 100;
 
+    private const long ProofMs = 1000, WatchMs = 5000;
+
     private readonly Dictionary<string, Dictionary<string, ReplicaState>> _containers = [];
     private readonly Dictionary<string, long> _cut = [];
     private readonly Dictionary<(string Replica, string Network), string> _addresses = [];
@@ -139,14 +141,17 @@ internal sealed class FakeCluster
     }
 
     /// <summary>Steps until the state no longer changes and the reconciler plans nothing within
-    /// <paramref name="patienceMs"/>.</summary>
+    /// <paramref name="patienceMs"/>. Whoever waits for the proof of a replica also waits for the watch of an update.
+    /// </summary>
     public void Settle(long patienceMs = 0)
     {
         for (var steps = 0; steps < 5000; steps++)
         {
             var before = (State.Revision, Containers());
             Step();
-            if (before == (State.Revision, Containers()) && !(WakeMs <= NowMs + patienceMs))
+            var isWatched = patienceMs >= ProofMs && State.Services.Values.Any(IsWatched);
+            var untilMs = NowMs + Math.Max(patienceMs, isWatched ? WatchMs : 0);
+            if (before == (State.Revision, Containers()) && !(WakeMs <= untilMs))
                 return;
         }
         Assert.Fail("does not settle");
@@ -268,12 +273,26 @@ internal sealed class FakeCluster
         Do(new Operation { SetObserved = new() { ReplicaId = replica.Id, NodeId = replica.NodeId, Observed = observed } });
     }
 
+    /// <summary>Reports the ports on which the replica listens.</summary>
+    public void Listen(Replica replica, params int[] ports) => Do(new Operation
+    {
+        SetObserved = new SetObserved
+        {
+            ReplicaId = replica.Id, NodeId = replica.NodeId,
+            Observed = new Observed(replica.Observed) { OpenPorts = { ports } },
+        },
+    });
+
     /// <summary>Returns how many containers of the service really run, including those that should have
     /// stopped.</summary>
     public int Running(string serviceId) =>
         _containers.Values.SelectMany(c => c).Count(c => c.Value == ReplicaState.Running && State.Replicas.GetValueOrDefault(c.Key)?.ServiceId == serviceId);
 
     public int Containers() => _containers.Values.Sum(c => c.Count);
+
+    private bool IsWatched(Service service) =>
+        service is { History.Count: > 0, Rollout.State: RolloutState.RolloutRunning }
+        && State.ReplicasOf(service.Id).All.Any(r => r.SpecRevision == service.SpecRevision && r.IsServing());
 
     private Silence SilenceOf(string node) =>
         new(true, _cut.TryGetValue(node, out var sinceMs) ? NowMs - sinceMs + SilenceLimits.Default.SilentMs : 0);

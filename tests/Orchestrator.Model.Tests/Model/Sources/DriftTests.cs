@@ -256,7 +256,7 @@ public sealed class DriftTests
 
         var target = cluster.State.Histories["shop"].Applies.Single(each => each.Number == cluster.Last().EarlierApply);
 
-        Assert.Equal(replicas, EarlierApplies.Restore(cluster.State, target).Services[0].Replicas);
+        Assert.Equal(replicas, new WayBack(cluster.State, target).Plan().Spec.Services[0].Replicas);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Orchestrator.Agent.Endpoints;
+using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Sleeping;
 using Orchestrator.Engine.Networks;
@@ -121,7 +122,7 @@ public sealed class WakeTests : BalancedPair
         loopback.Start();
         Open.Add(new NamedServer(One.NetnsPath, "one"));
 
-        Assert.Equal([80], ListenerWait.ListOpen(One.NetnsPath)!);
+        Assert.Equal([80], ListeningPorts.List(One.NetnsPath)!);
     }
 
     private static ServiceEndpoint In(SleepPhase phase, params Attachment[] backends)

@@ -1,0 +1,48 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Endpoints;
+
+/// <summary>Finds the ports on which a new replica must listen before it gets traffic. They belong to those entries
+/// at which its own version or the one before it has listened.</summary>
+public static class AwaitedPorts
+{
+    // The replicas of a version behave alike, and a service may have thousands.
+    private const int MaxWitnesses = 100;
+
+    public static IReadOnlyList<int> Of(ClusterState state, Replica replica)
+    {
+        if (state.Services.GetValueOrDefault(replica.ServiceId) is not { } service || !CanWait(service, replica))
+            return [];
+        var spec = service.SpecOf(replica);
+        var own = EntryPorts.TcpOf(spec);
+        if (own.Count == 0 || HasSidecar(state, service))
+            return [];
+        var awaited =
+            from version in FindWitnesses(state, service, replica).GroupBy(witness => witness.SpecRevision)
+            let open = version.SelectMany(witness => witness.Observed.OpenPorts).ToHashSet()
+            let theirs = EntryPorts.TcpOf(EntryPorts.Translate(spec, service.SpecOf(version.First())))
+            from entry in own.Zip(theirs)
+            where open.Contains(entry.Second)
+            select entry.First;
+        return [.. awaited.Distinct().Order().Take(PortReports.MaxPorts)];
+    }
+
+    // The clients of a waking service wait by themselves. The node's kernel does not see the sockets of a sandbox.
+    private static bool CanWait(Service service, Replica replica) => replica.State() < ReplicaState.Running
+        && service is { Run: null, Spec.Job: null } && !service.IsWaking()
+        && replica.Spec.IsolationLevel() != Isolation.Sandbox;
+
+    // The sidecar may be the one that listens, and it may start only when this replica serves.
+    private static bool HasSidecar(ClusterState state, Service service) =>
+        state.Stacks.GetValueOrDefault(service.Stack)?.Spec.Services
+            .Any(other => SidecarLinks.OwnerIn(other.NetworkMode) == service.Name) == true;
+
+    private static IEnumerable<Replica> FindWitnesses(ClusterState state, Service service, Replica replica)
+    {
+        var replaced = service.IsUnderWay() ? service.History.LastOrDefault(version => version.Good) : null;
+        return state.ReplicasOf(service.Id).All.Take(MaxWitnesses).Where(other => other.Observed?.OpenPorts.Count > 0
+            && (other.IsLive() || other.SpecRevision == replica.SpecRevision
+                || other.SpecRevision == replaced?.SpecRevision));
+    }
+}

@@ -1,0 +1,67 @@
+namespace Orchestrator.Model.Endpoints;
+
+/// <summary>Decides what a node reports about the ports of a replica, and when it looks at them.</summary>
+public static class PortReports
+{
+    /// <summary>A replica that has not listened for this time gets traffic anyway.</summary>
+    public const long WaitMs = 60_000;
+
+    public const int MaxPorts = 64;
+
+    private const long MinPauseMs = 50, MaxPauseMs = 30_000;
+
+    // The pause between two looks is this part of the replica's age.
+    private const int PartWhileLacking = 20, PartOtherwise = 2;
+
+    /// <summary>Returns the first report of a running replica. A health check takes the place of the wait.</summary>
+    public static Observed Begin(Observed running, IReadOnlyCollection<int> awaited) =>
+        awaited.Count == 0 || running.Health != Health.None ? running
+            : new Observed(running) { NotReady = true, MissingPorts = { awaited }, Message = Describe(awaited) };
+
+    /// <param name="named">The ports of the replica's entries, which have priority in the report.</param>
+    /// <param name="open">The ports on which the replica listens now, or null if the node cannot tell.</param>
+    public static Observed After(
+        Observed known, IReadOnlyCollection<int> named, IReadOnlyCollection<int>? open, long ageMs, long nowMs)
+    {
+        var next = known.Clone();
+        var added = (open ?? []).Except(known.OpenPorts).OrderBy(port => !named.Contains(port)).ThenBy(port => port);
+        next.OpenPorts.Add(added.Take(MaxPorts - known.OpenPorts.Count));
+        if (known.MissingPorts.Count == 0)
+            return next;
+        next.MissingPorts.Clear();
+        next.MissingPorts.Add(open is null ? [] : known.MissingPorts.Except(open));
+        next.Message = next.MissingPorts.Count == 0 ? "" : Describe(next.MissingPorts);
+        if (known.NotReady && (next.MissingPorts.Count == 0 || ageMs >= WaitMs))
+            (next.NotReady, next.ReadinessMs) = (false, Math.Max(known.ReadinessMs + 1, nowMs));
+        return next;
+    }
+
+    /// <summary>Returns the time until the next look, or null if none is needed. The first minute counts for all ports,
+    /// because a later edit may add an entry without a new replica.</summary>
+    public static long? PauseMs(Observed known, IReadOnlyCollection<int> named, long ageMs)
+    {
+        var isLacking = known.MissingPorts.Count > 0
+            || (known.OpenPorts.Count < MaxPorts && named.Except(known.OpenPorts).Any());
+        if (!isLacking && ageMs >= WaitMs)
+            return null;
+        return Math.Clamp(ageMs / (isLacking ? PartWhileLacking : PartOtherwise), MinPauseMs, MaxPauseMs);
+    }
+
+    /// <summary>Returns the time from the start of a replica without a health check to its first traffic.</summary>
+    public static long DelayMs(Observed observed) => observed.Health != Health.None ? 0
+        : Math.Clamp(observed.ReadinessMs - observed.StartedMs, 0, WaitMs);
+
+    public static string Describe(IEnumerable<int> missing) => $"it does not listen on port {missing.First()}";
+
+    /// <summary>Cuts the ports in the given copy to those that a node may report at this format level.</summary>
+    internal static void Limit(Observed report, int level)
+    {
+        foreach (var ports in new[] { report.OpenPorts, report.MissingPorts })
+        {
+            var kept = ports.Where(port => port is > 0 and <= ushort.MaxValue && level >= FormatLevel.Sixth)
+                .Take(MaxPorts).ToList();
+            ports.Clear();
+            ports.Add(kept);
+        }
+    }
+}

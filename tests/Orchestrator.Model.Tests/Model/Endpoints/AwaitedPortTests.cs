@@ -1,0 +1,93 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Endpoints;
+
+public sealed class AwaitedPortTests
+{
+    private readonly FakeCluster _cluster = new FakeCluster();
+
+    public AwaitedPortTests() => _cluster.AddNode("a");
+
+    [Theory, InlineData(80), InlineData(8080)]
+    public void A_new_version_awaits_its_port_of_each_entry_at_which_the_old_one_listened(int port)
+    {
+        _cluster.Apply(Web("one", 80));
+        _cluster.Listen(_cluster.Live("web")[0], 80, 9100);
+
+        Assert.Equal([port], AwaitedBy(Specs.Put(Specs.Stack("shop", Web("two", port)))));
+    }
+
+    [Fact]
+    public void A_port_on_which_nothing_has_listened_delays_nothing()
+    {
+        _cluster.Apply(Web("one", 80));
+
+        Assert.Empty(AwaitedBy(Specs.Put(Specs.Stack("shop", Web("two", 80)))));
+    }
+
+    [Fact]
+    public void An_added_replica_awaits_a_route_that_an_edit_has_added()
+    {
+        _cluster.Apply(Specs.Service("web", image: "one"));
+        _cluster.Listen(_cluster.Live("web")[0], 80);
+        _cluster.Apply(Web("one", 80));
+
+        Assert.Equal([80], AwaitedBy(Specs.Scale("shop/web", 2)));
+    }
+
+    [Fact]
+    public void A_replica_is_ready_when_all_awaited_ports_are_open()
+    {
+        var waiting = PortReports.Begin(new Observed { StartedMs = 1000 }, [80, 81]);
+
+        var half = PortReports.After(waiting, [80, 81], [80], ageMs: 100, nowMs: 1100);
+        var ready = PortReports.After(half, [80, 81], [80, 81], ageMs: 3000, nowMs: 4000);
+
+        Assert.Equal((true, "it does not listen on port 81"), (half.NotReady, half.Message));
+        Assert.Equal((false, "", 3000), (ready.NotReady, ready.Message, PortReports.DelayMs(ready)));
+    }
+
+    [Fact]
+    public void A_replica_that_does_not_listen_is_ready_after_a_minute_and_says_so()
+    {
+        var waiting = PortReports.Begin(new Observed(), [80]);
+
+        var late = PortReports.After(waiting, [80], [], PortReports.WaitMs, nowMs: 61_000);
+
+        Assert.Equal((false, 80), (late.NotReady, Assert.Single(late.MissingPorts)));
+    }
+
+    [Fact]
+    public void A_health_check_takes_the_place_of_the_wait() =>
+        Assert.False(PortReports.Begin(new Observed { Health = Health.Starting }, [80]).NotReady);
+
+    [Fact]
+    public void A_node_that_cannot_list_ports_ends_the_wait() =>
+        Assert.False(PortReports.After(PortReports.Begin(new Observed(), [80]), [80], null, 0, 1).NotReady);
+
+    [Theory, InlineData(FormatLevel.Fifth, 0), InlineData(FormatLevel.Sixth, PortReports.MaxPorts)]
+    public void A_report_has_a_limited_number_of_ports(int level, int kept)
+    {
+        var report = new Observed { OpenPorts = { Enumerable.Range(-5, 1000) } };
+
+        PortReports.Limit(report, level);
+
+        Assert.Equal(kept, report.OpenPorts.Count(port => port > 0));
+    }
+
+    private IReadOnlyList<int> AwaitedBy(Operation change)
+    {
+        _cluster.Do(change);
+        _cluster.Reconcile();
+        return AwaitedPorts.Of(_cluster.State, _cluster.Live("web").MaxBy(replica => replica.CreatedRevision)!);
+    }
+
+    private static ServiceSpec Web(string image, int port) => new ServiceSpec(Specs.Service("web", image: image))
+    {
+        Http = { new HttpRoute { Host = "shop.test", Path = "/", Port = port } },
+        Ports = { new PortSpec { Published = 8443, Target = 443 } },
+        Update = new RolloutPolicy { Order = RolloutOrder.StartFirst },
+    };
+}
