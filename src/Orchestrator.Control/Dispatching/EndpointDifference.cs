@@ -32,7 +32,7 @@ internal static class EndpointDifference
     private static bool IsReachedAlike(ServiceEndpoint before, ServiceEndpoint now) => before.Ports.Equals(now.Ports) && before.InnerPorts.Equals(now.InnerPorts) && before.Http.Equals(now.Http)
         && Equals(before.SleepState, now.SleepState) && Equals(before.Sleep, now.Sleep)
         && before.StopCause == now.StopCause && before.KeepsFiles == now.KeepsFiles
-        && before.ParentHosts.Equals(now.ParentHosts)
+        && before.ParentHosts.Equals(now.ParentHosts) && before.ReplacementMs == now.ReplacementMs
         && (before.DnsRoundRobin, before.PreferLocal, before.Sticky, before.Guarded, before.CanaryPercent)
             == (now.DnsRoundRobin, now.PreferLocal, now.Sticky, now.Guarded, now.CanaryPercent);
 

@@ -39,6 +39,9 @@ public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnly
     /// <summary>Null unless the service has <c>x-orc-sleep</c>. It is set before the table is used.</summary>
     internal Sleeper? Sleeper { get; set; }
 
+    /// <summary>Null unless the cluster replaces the only replica. It is set before the table is used.</summary>
+    internal Gap? Gap { get; set; }
+
     /// <summary>The counters of the route, kept here so that only the first request looks them up.</summary>
     internal RouteRecords? Records { get; set; }
 

@@ -93,6 +93,12 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
             var connection = await (visit is null
                 ? BackendSelection.ConnectAsync(_find!, MayRepeat, isFresh: broken > 0)
                 : visit.ConnectAsync(BackendSelection, MayRepeat, isFresh: broken > 0));
+            if (connection is null && (FindAgain()?.Gap ?? Destination?.Gap) is { } gap)
+            {
+                if (await WaitAsync(gap) is var refusal && (refusal is not null || HasClientLeft))
+                    return refusal ?? EndWithoutClient();
+                connection = await BackendSelection.ConnectAsync(_find!, MayRepeat, isFresh: broken > 0);
+            }
             if (connection is null)
                 return visit is { IsAbandoned: true } ? EndWithoutClient() : visit?.Answer ?? ExplainNoReplica();
             var error = await TryAsync(connection, arrived);
@@ -101,6 +107,8 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
         }
         return OwnAnswer.Because(502, "the replica sent no valid response");
     }
+
+    private ValueTask<OwnAnswer?> WaitAsync(Gap gap) => gap.WaitAsync(() => HasClientLeft);
 
     /// <summary>Returns the buffers to the pool. The next request takes new ones.</summary>
     public void Release()

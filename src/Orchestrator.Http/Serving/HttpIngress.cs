@@ -37,6 +37,7 @@ public sealed class HttpIngress : IAsyncDisposable
     private readonly CertificateStore _certificates;
     private readonly RouteSteps _steps;
     private readonly Sleepers _sleepers;
+    private readonly Gaps _gaps;
     private readonly ILogger _logger;
     private readonly HttpPort _plain, _tls;
     private readonly Http3Port _http3;
@@ -70,6 +71,7 @@ public sealed class HttpIngress : IAsyncDisposable
         var clientsMax = (int)Math.Clamp((FileDescriptors.ReadLimit() - OwnFiles) / FilesForEach, 1,
             settings.ConnectionsMax);
         _sleepers = new Sleepers(() => _routes, Math.Max(1, clientsMax / 2), service => Wanted(service));
+        _gaps = new Gaps(_sleepers);
         var handshake = new TlsHandshake(ChooseAsync, records);
         _tls = new HttpPort(
             () => tlsPort, listen, clientsMax,
@@ -101,6 +103,9 @@ public sealed class HttpIngress : IAsyncDisposable
     /// <summary>Returns the services with <c>x-orc-sleep</c> that have had requests since the last call.</summary>
     public IngressUse Look() => _sleepers.Look();
 
+    /// <summary>The number of requests that wait for the successor of a replica.</summary>
+    internal int WaitingForSuccessors => _gaps.Waiting;
+
     /// <summary>Serves and closes a connection that the agent has accepted in a container of a preview.</summary>
     public void Adopt(SafeHandle connection, InnerClient client) =>
         (client.Tls ? _tls : _plain).Adopt(connection, client);
@@ -131,6 +136,7 @@ public sealed class HttpIngress : IAsyncDisposable
             _steps.Attach(next);
             _versions.Attach(endpoints, next);
             var sleepers = _sleepers.Attach(endpoints, next);
+            var ended = _gaps.Attach(endpoints, next);
             var secrets = next.Destinations.SelectMany(d => d.Route.SecretVersions()).ToHashSet();
             // Requests run meanwhile, so the secrets of both tables must be there when the table is replaced.
             _certificates.Load(secrets);
@@ -142,6 +148,8 @@ public sealed class HttpIngress : IAsyncDisposable
                     backend.Dispose();
             foreach (var sleeper in sleepers)
                 sleeper.Announce();
+            foreach (var gap in ended)
+                gap.End();
             if (_changed.CurrentCount == 0)
                 _changed.Release();
         }

@@ -44,6 +44,8 @@ public static class EndpointView
             endpoint.StopCause = StopCauseOf(state, service);
         if (service.Sleep is not null)
             AddSleep(endpoint, service);
+        else if (endpoint is { Http.Count: > 0, StopCause: StopCause.None } && !running.Exists(r => r.IsServing()))
+            endpoint.ReplacementMs = PlannedGaps.WaitMs(state, service);
         if (endpoint.Guarded)
             AddCallers(state, endpoint, CallersOf(state, service));
         return endpoint;

@@ -1,0 +1,41 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Endpoints;
+
+/// <summary>Finds the services that serve nobody only because an update, a restart or a drain replaces a replica.
+/// </summary>
+internal static class PlannedGaps
+{
+    private const long UsualStopMs = 10_000, MaxStopMs = 60_000;
+
+    /// <summary>Returns how long requests wait for the successor, or 0 if none is on its way.</summary>
+    public static long WaitMs(ClusterState state, Service service)
+    {
+        var asked = service.Spec.Mode == ServiceMode.Global ? int.MaxValue : service.Spec.Replicas;
+        var stopped = state.ReplicasOf(service.Id).Slots.Where(slot => slot.Key <= asked)
+            .Select(slot => FindReplaced(state, slot.Value)).OfType<Replica>().FirstOrDefault();
+        if (stopped is null)
+            return 0;
+        var graceMs = stopped.Spec.Container.StopGracePeriodMs;
+        return PortReports.WaitMs + Math.Min(graceMs > 0 ? graceMs : UsualStopMs, MaxStopMs);
+    }
+
+    private static Replica? FindReplaced(ClusterState state, SlotReplicas slot)
+    {
+        var last = slot.All
+            .LastOrDefault(replica => !replica.IsLive() || replica.Desired != DesiredState.DesiredRunning);
+        var wasStopped = last is { Desired: DesiredState.DesiredShutdown, RunningMs: > 0 }
+            && last.State() is ReplicaState.Running or ReplicaState.Shutdown;
+        return wasStopped && slot.All.Where(replica => replica.IsLive()).All(each => GetsOn(state, each)) ? last : null;
+    }
+
+    private static bool GetsOn(ClusterState state, Replica replica) =>
+        replica is { FailuresInRow: 0, Reason: not ReplicaReason.Dependency }
+            or { Desired: DesiredState.DesiredShutdown }
+        && !replica.HasNoPlace() && state.Nodes.GetValueOrDefault(replica.NodeId)?.Status != NodeStatus.NodeDown
+        && !HasLostReadiness(replica);
+
+    // A replica that has served and fails its readiness probe later is no successor that still starts.
+    private static bool HasLostReadiness(Replica replica) =>
+        replica is { Desired: DesiredState.DesiredRunning, Observed: { NotReady: true, Health: Health.Healthy } };
+}
