@@ -7,6 +7,17 @@ public static class RolloutStates
     /// current spec yet, or have not run it long enough to count as stable.</summary>
     public static bool IsUnderWay(this Service service) => service.Rollout is { State: not RolloutState.RolloutComplete };
 
+    /// <summary>Returns whether the cluster still judges the current version. It does not judge a first version
+    /// without <c>monitor</c>, whose replicas may fail until the services that they need are there.</summary>
+    public static bool IsOnTrial(this Service service) =>
+        service.IsUnderWay() && (service.History.Count > 0 || service.Spec.Update?.MonitorMs > 0);
+
+    public static bool IsPausedByFailure(this Service service) =>
+        service.Rollout is { State: RolloutState.RolloutPaused, Held: false };
+
+    public static RolloutPolicy PolicyOfRollout(this Service service) =>
+        (service.IsRollback() ? service.Spec.Rollback : service.Spec.Update) ?? new RolloutPolicy();
+
     /// <summary>Returns whether the current version gets no traffic yet, because it runs beside an earlier one
     /// (blue-green).</summary>
     public static bool HasNoTraffic(this Service service) => service.HasNoTraffic(service.SpecRevision);

@@ -3,6 +3,8 @@ namespace Orchestrator.Model;
 /// <summary>Extension methods for common questions about jobs and their runs.</summary>
 public static class RunStates
 {
+    private const long MinPeriodMs = 30_000;
+
     /// <summary>Returns whether a schedule starts runs of the service. Such a service has no replicas of its own,
     /// because each run has them.</summary>
     public static bool IsScheduled(this ServiceSpec spec) => spec.Job?.Cron is not null;
@@ -18,6 +20,17 @@ public static class RunStates
     /// <summary>Returns whether the replica has failed, and its restart policy allows no further attempt.</summary>
     public static bool IsGivenUp(this Replica replica, RestartPolicy? policy) =>
         replica.State().IsFinal() && RestartRule.IsFailure(replica, policy) && !RestartRule.After(replica, policy).Restart;
+
+    /// <summary>Returns whether a slot has done its work, and is as it should be until its next run. Users of Swarm
+    /// repeat work by a long restart delay. With a short one, the program is a server that has ended.</summary>
+    public static bool Rests(this Service service, IEnumerable<Replica> slot)
+    {
+        if (service.Spec.Restart is not { Condition: RestartCondition.Any, DelayMs: >= MinPeriodMs })
+            return false;
+        var own = slot.Where(replica => replica.SpecRevision == service.SpecRevision).ToList();
+        return own.Where(replica => !replica.IsLive()).MaxBy(replica => replica.CreatedRevision)?.State()
+            == ReplicaState.Complete && !own.Exists(replica => replica.HasNoPlace());
+    }
 
     public static bool IsOver(this RunState state) => state >= RunState.RunSucceeded;
 

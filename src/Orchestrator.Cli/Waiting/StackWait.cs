@@ -67,6 +67,8 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
             if (service.Culprit is { } culprit && culprit.IsPlaced())
                 await LastLines.ShowAsync(session, session.Error, culprit, cancellation);
         }
+        foreach (var service in verdict.Causes.Where(s => s.Advice.Length > 0 && verdict.State == VerdictState.Failed))
+            session.Error.WriteLine($"orc: {service.Advice}");
         return verdict.State == VerdictState.Failed ? ExitCode.Failed : ExitCode.StillWorking;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             .Select(slot => new SlotCheck(state, slot.Value, nowMs)),
     ];
 
-    private int Serving => Slots.Count(slot => slot.Serves(service));
+    private int Serving => Slots.Count(slot => slot.Serves(service) || slot.Rests(service));
 
     // A global service has no slot on a node that is down.
     private Node? LostHome => service.Spec.Mode != ServiceMode.Global || _asked.Count > 0 ? null

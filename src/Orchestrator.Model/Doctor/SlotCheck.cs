@@ -29,8 +29,12 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
 
     public bool Serves(Service service) => slot.All.Any(replica => ReplicaStatuses.Serves(state, service, replica));
 
+    /// <summary>Clients of a port or a route miss a program between its runs.</summary>
+    public bool Rests(Service service) => service.Spec.Ports.Count + service.Spec.Http.Count == 0
+        && service.Rests(slot.All);
+
     public SlotTrouble? FindTrouble(Service service, bool isDown) =>
-        FindCause(service, isDown) is { } trouble ? trouble with { ReplicaId = Newest.Id } : null;
+        !Rests(service) && FindCause(service, isDown) is { } trouble ? trouble with { ReplicaId = Newest.Id } : null;
 
     private SlotTrouble? FindCause(Service service, bool isDown) => Newest.WhyWaiting() switch
     {

@@ -12,13 +12,13 @@ namespace Orchestrator.Model.Reconciling;
 /// the other. Each reconciliation judges it anew from the replicas, so a new leader can continue the rollout.</summary>
 internal sealed class RolloutProgress
 {
-    private const long ProofWithoutCheckMs = 1000;
     private const long DeadlineMs = 600_000;
     private const int Millionths = 1_000_000;
 
     private readonly Round _round;
     private readonly Service _service;
     private readonly RolloutPolicy _policy;
+    private readonly ReplicaProof _proof;
     private readonly HashSet<SlotView> _troubled;
     private readonly int _slots;
     private readonly AskedSlots _asked;
@@ -33,7 +33,7 @@ internal sealed class RolloutProgress
     public RolloutProgress(Round round, Service service, AskedSlots asked, List<SlotView> views)
     {
         (_round, _service, _asked, _slots) = (round, service, asked, views.Count);
-        _policy = (service.IsRollback() ? service.Spec.Rollback : service.Spec.Update) ?? new();
+        (_policy, _proof) = (service.PolicyOfRollout(), new ReplicaProof(round, service));
         // An update of the image runs unattended, so the cluster rolls it back after a failure.
         if (UpdateRecords.IsUpdating(service))
             _policy = new RolloutPolicy(_policy) { FailureAction = FailureAction.Rollback };
@@ -96,6 +96,8 @@ internal sealed class RolloutProgress
     /// later one has run long enough to count as stable (<see cref="IsProven"/>).</summary>
     public bool IsTroubled(SlotView view)
     {
+        if (Rests(view))
+            return false;
         var newest = Newest(view);
         // This reconciliation has created the newest replica, or the replica is stopping. So it cannot count as stable
         // yet, and only the failures before it matter.
@@ -107,10 +109,13 @@ internal sealed class RolloutProgress
             && (newest.State() == ReplicaState.Orphaned || newest.IsLive() ? newest.FailuresInRow > 0 : RestartRule.IsFailure(newest, _service.Spec.Restart));
     }
 
-    /// <summary>Returns whether a replica of the current spec has run long enough to count as stable. It must run for
-    /// the monitor time of the update policy. Without one, it must pass its health check, or run for one second if it
-    /// has none. After a failure it must run for the whole restart window.</summary>
-    public bool IsProven(Replica replica) => replica.RunningMs > 0 && _round.IsPast(ProvenMs(replica));
+    /// <inheritdoc cref="ReplicaProof.IsProven"/>
+    public bool IsProven(Replica replica) => _proof.IsProven(replica);
+
+    /// <summary>Returns whether the old replica beside this one may stop. The last ones stay for the whole watch, so
+    /// that a version which crashes late leaves something that serves.</summary>
+    public bool MayTakeOver(Replica replica, List<SlotView> views) =>
+        IsJudged && views.TrueForAll(HasBegun) ? _proof.IsWatched(replica) : IsProven(replica);
 
     /// <summary>Returns how many further slots may be replaced now.</summary>
     /// <param name="views">The slots, with the decisions that were made about them so far.</param>
@@ -135,12 +140,7 @@ internal sealed class RolloutProgress
         return state;
     }
 
-    private long ProvenMs(Replica replica)
-    {
-        if (replica.FailuresInRow > 0)
-            return replica.RunningMs + Math.Max(_policy.MonitorMs, RestartRule.Window(_service.Spec.Restart));
-        return replica.RunningMs + (_policy.MonitorMs > 0 ? _policy.MonitorMs : replica.Observed.Health == Health.Healthy ? 0 : ProofWithoutCheckMs);
-    }
+    private bool Rests(SlotView view) => _service.Rests(All(view));
 
     private (RolloutState, string) Judge(List<SlotView> views, string? waitsFor)
     {
@@ -198,7 +198,7 @@ internal sealed class RolloutProgress
         && _service.Rollout is { Promoted: false, RolledBack: 0 } && _service.History.Count > 0;
 
     private bool HasCanaries(List<SlotView> views) =>
-        views.Count(v => v.Up.Exists(IsCurrent)) >= _policy.Canary && views.TrueForAll(v => !v.Up.Exists(IsCurrent) || v.Up.Exists(r => IsCurrent(r) && r.IsServing() && IsProven(r)));
+        views.Count(v => v.Up.Exists(IsCurrent)) >= _policy.Canary && views.TrueForAll(v => !v.Up.Exists(IsCurrent) || v.Up.Exists(r => IsCurrent(r) && r.IsServing() && _proof.IsWatched(r)));
 
     /// <summary>Returns whether the rollout has reached the slot: its old replica is stopping, or its newest replica
     /// has the current spec.</summary>
@@ -215,9 +215,9 @@ internal sealed class RolloutProgress
         && StackNeeds.FindUnpermitted(_round.State, _service, good.Spec) is { } need
             ? $"in version {good.Version}, {need.Explain(_service.Stack)}" : null;
 
-    /// <summary>Returns whether the rollout is complete. Then every slot has exactly one replica, which serves and is
-    /// stable (<see cref="IsProven"/>), or has done its work. Slots that are not in <paramref name="views"/> need no
-    /// work from the reconciler, so one stable replica is enough there.</summary>
+    /// <summary>Returns whether the rollout is complete. Then every slot has exactly one replica, which serves and has
+    /// been watched, or has done its work. Slots that are not in <paramref name="views"/> need no work from the
+    /// reconciler, so one such replica is enough there.</summary>
     private bool IsComplete(List<SlotView> views)
     {
         if (!views.TrueForAll(IsDone))
@@ -227,7 +227,7 @@ internal sealed class RolloutProgress
         {
             if (seen.Contains(slot) || !_asked.Contains(slot))
                 continue;
-            if (!replicas.All.Any(r => r.IsServing() && IsProven(r)))
+            if (!replicas.All.Any(r => r.IsServing() && _proof.IsWatched(r)))
                 return false;
             done++;
         }
@@ -236,10 +236,12 @@ internal sealed class RolloutProgress
 
     private bool IsDone(SlotView view)
     {
+        if (view.Going.Count == 0 && view.Up.TrueForAll(IsCurrent) && Rests(view))
+            return true;
         if (view.Going.Count > 0 || view.Up.Count > 1 || view.Successor is not null)
             return false;
         if (view.Up.Count == 1)
-            return IsCurrent(view.Up[0]) && view.Up[0].IsServing() && IsProven(view.Up[0]);
+            return IsCurrent(view.Up[0]) && view.Up[0].IsServing() && _proof.IsWatched(view.Up[0]);
         return view.Ended.LastOrDefault() is { } last && IsCurrent(last) && last.State() == ReplicaState.Complete
             && !RestartRule.IsFailure(last, _service.Spec.Restart);
     }
@@ -261,13 +263,16 @@ internal sealed class RolloutProgress
     /// <summary>Returns whether the slot does not serve the current spec yet: its newest replica has this spec, but is
     /// still starting or has failed.</summary>
     private bool IsUnfinished(SlotView view) =>
-        Newest(view) is { } newest && IsCurrent(newest) && !newest.IsServing()
+        Newest(view) is { } newest && IsCurrent(newest) && !newest.IsServing() && !Rests(view)
         && (newest.State() != ReplicaState.Complete || RestartRule.IsFailure(newest, _service.Spec.Restart));
 
     // Returns whether the slot counts as being replaced. The update policy limits how many slots may be replaced at
     // once. This includes slots whose serving replica was just stopped to move to another node.
-    private bool IsBusy(SlotView view) =>
-        !view.IsGood || (view.Going.Count > 0 && view.Up.Count == 0) || view.Up.Exists(r => IsSilent(r) || (IsCurrent(r) && (!r.IsServing() || !_round.IsPast(ProvenMs(r) + _policy.DelayMs))));
+    private bool IsBusy(SlotView view) => !Rests(view)
+        && (!view.IsGood || (view.Going.Count > 0 && view.Up.Count == 0) || view.Up.Exists(IsUnsure));
+
+    private bool IsUnsure(Replica replica) => IsSilent(replica)
+        || (IsCurrent(replica) && !(replica.IsServing() && _round.IsPast(_proof.ProvenMs(replica) + _policy.DelayMs)));
 
     // The replica may still run on a node that is silent or down, but clients do not reach it.
     private bool IsSilent(Replica replica) => _round.State.Nodes.GetValueOrDefault(replica.NodeId)

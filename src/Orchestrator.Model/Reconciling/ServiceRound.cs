@@ -233,7 +233,7 @@ internal sealed partial class ServiceRound(
     // enough that the successor runs, because one that crashes at once also runs for a moment.
     private bool CanGo(Replica other, Replica keeper) => keeper.IsServing()
         && _groups.IsConfirmed(keeper)
-        && (!IsKeptForProof(other, keeper) || _rollout.IsProven(keeper));
+        && (!IsKeptForProof(other, keeper) || _rollout.MayTakeOver(keeper, _views));
 
     // Returns whether the other replica must stay until its successor, "keeper", has run long enough to count as
     // stable. A replica that was created after "keeper" need not stay, because "keeper" does not replace it.

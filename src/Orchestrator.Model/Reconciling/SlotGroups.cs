@@ -23,11 +23,11 @@ internal sealed class SlotGroups(ClusterState state, Service service, Moves move
 
     public List<Replica> Leaving(SlotView view) => view.Up.FindAll(moves.MustLeave);
 
-    /// <summary>Sorts replicas of the same version. If the slot has more than one, it should keep the first in this
+    /// <summary>Sorts replicas that could fill the slot. If it has more than one, it should keep the first in this
     /// order.</summary>
     public IEnumerable<Replica> InOrder(IEnumerable<Replica> alike) =>
-        alike.OrderByDescending(r => r.IsServing()).ThenBy(moves.MustLeave).ThenByDescending(r => r.State())
-            .ThenByDescending(IsConfirmed);
+        alike.OrderByDescending(r => r.IsServing()).ThenByDescending(r => service.VersionOf(r)?.Good == true)
+            .ThenBy(moves.MustLeave).ThenByDescending(r => r.State()).ThenByDescending(IsConfirmed);
 
     /// <summary>Returns whether the replica's node confirms its state. A backup can list a replica as running that has
     /// ended since, so the node must also have returned after a restore.</summary>

@@ -128,10 +128,10 @@ internal static class ReplicaChanges
 
     // Returns whether a report is late, so that it must be ignored. It is late if the known state or health of the
     // replica is further advanced. Readiness may change both ways, so its reports are compared by their time
-    // (ReadinessMs).
+    // (ReadinessMs). The list of open ports only grows.
     private static bool IsLate(Observed report, Observed known) =>
-        report.State < known.State
-        || (report.State == known.State && (report.Health < known.Health || (report.Health == known.Health && report.ReadinessMs < known.ReadinessMs)));
+        (report.State, report.Health, report.ReadinessMs, report.OpenPorts.Count)
+            .CompareTo((known.State, known.Health, known.ReadinessMs, known.OpenPorts.Count)) < 0;
 
     /// <summary>Marks a replica as ended because its node is lost. It may return with its node
     /// (<see cref="ReturningReplicas"/>). The operation is refused if the node has come back already, because then

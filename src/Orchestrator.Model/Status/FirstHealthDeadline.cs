@@ -23,7 +23,7 @@ internal static class FirstHealthDeadline
 
     private static string? WhyLate(Service service, Replica replica, WaitSoFar waiting)
     {
-        var isPaused = service.Rollout is { State: RolloutState.RolloutPaused, Held: false };
+        var isPaused = service.IsPausedByFailure();
         // A rollout that was paused after a crash continues by itself when the next replica works.
         if (isPaused && replica.FailuresInRow == 0)
             return "the rollout is paused";

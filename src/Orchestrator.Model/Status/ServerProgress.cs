@@ -1,3 +1,4 @@
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Status;
@@ -6,7 +7,6 @@ namespace Orchestrator.Model.Status;
 internal static class ServerProgress
 {
     private const int CrashesOfLoop = 5;
-    private const long MinPeriodMs = 30_000;
     private const string Misplaced = "a replica still runs on a node that the constraints forbid";
     private const string Unreachable = "a replica is on a node that does not answer";
 
@@ -32,11 +32,14 @@ internal static class ServerProgress
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
         if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
-            && missing.TrueForAll(replica => AwaitsNextRun(replica, service.Spec, replicas)))
+            && missing.TrueForAll(replica => service.Rests(SlotOf(replica, replicas))))
             return found with { Good = status.Asked, Detail = "it waits for its next run" };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
-        if (HasFailedItsProof(service, change))
+        // Without `monitor`, a replica may fail until the services that it needs are there. A pause from before the
+        // change says nothing about the change, which may be the cure.
+        if (service.IsPausedByFailure() && service.Spec.Update?.MonitorMs > 0
+            && service.SpecRevision >= change.Revision)
             return found with
             {
                 Outcome = Outcome.Failed,
@@ -44,7 +47,8 @@ internal static class ServerProgress
                 Detail = $"the rollout is paused: {ReplicaText.OneLine(service.Rollout.Message)}",
             };
         if (good >= status.Asked && status.Misplaced == 0 && !service.HasNoTraffic())
-            return WhileWatched(service, found, newest, waiting);
+            return service.IsOnTrial() && !(waiting.IsLong && AwaitsOnlyStops(service, replicas))
+                ? WhileWatched(service, found, newest, waiting) : found with { Detail = WarnOfPorts(newest) };
         var failsOver = missing.Exists(next => AwaitsFailover(next, service.Spec, replicas));
         return missing.Count == 0 && status.Misplaced + status.Unreachable > 0
             ? found with { Outcome = Outcome.Waiting, Detail = status.Misplaced > 0 ? Misplaced : Unreachable }
@@ -71,15 +75,11 @@ internal static class ServerProgress
     // Such a replica has no node between the end of the owner's lease and the promotion of the standby.
     private static bool AwaitsFailover(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>
         next.HasNoPlace() && spec.Container?.Mounts.Any(mount => mount.Standby?.MaxLossMs > 0) == true
-        && replicas.Where(r => (r.ServiceId, r.Slot) == (next.ServiceId, next.Slot) && r.IsPlaced())
-            .MaxBy(r => r.CreatedRevision)?.State() == ReplicaState.Orphaned;
+        && SlotOf(next, replicas).Where(r => r.IsPlaced()).MaxBy(r => r.CreatedRevision)?.State()
+            == ReplicaState.Orphaned;
 
-    // Users of Swarm repeat work by a long restart delay. With a short one, the program is a server that has ended.
-    private static bool AwaitsNextRun(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>
-        spec.Restart is { Condition: RestartCondition.Any, DelayMs: >= MinPeriodMs }
-        && next.NotBeforeMs > 0 && !next.IsPlaced() && !next.HasNoPlace()
-        && replicas.Where(r => (r.ServiceId, r.Slot, r.SpecRevision) == (next.ServiceId, next.Slot, next.SpecRevision))
-            .Where(r => r.Id != next.Id).MaxBy(r => r.CreatedRevision)?.State() == ReplicaState.Complete;
+    private static IEnumerable<Replica> SlotOf(Replica one, IEnumerable<Replica> replicas) =>
+        replicas.Where(replica => (replica.ServiceId, replica.Slot) == (one.ServiceId, one.Slot));
 
     private static ServiceProgress? FindPersonalWait(ServiceStatus status, ServiceProgress found, List<Replica> missing)
     {
@@ -101,25 +101,25 @@ internal static class ServerProgress
         };
     }
 
-    // Without `monitor`, a replica may fail until the services that it needs are there. A pause from before the change
-    // says nothing about the change, which may be the cure.
-    private static bool HasFailedItsProof(Service service, AppliedChange change) =>
-        IsPausedByFailure(service) && service.Spec.Update?.MonitorMs > 0 && service.SpecRevision >= change.Revision;
+    // The rollout stops the last old replica after its watch, and that replica may need hours to finish its work.
+    private static bool AwaitsOnlyStops(Service service, IEnumerable<Replica> replicas) =>
+        service.Rollout.State == RolloutState.RolloutRunning
+        && replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision != service.SpecRevision && r.IsLive())
+            .ToList() is [_, ..] old && old.TrueForAll(replica => replica.Desired == DesiredState.DesiredShutdown);
 
-    private static bool IsPausedByFailure(Service service) =>
-        service.Rollout is { State: RolloutState.RolloutPaused, Held: false };
+    private static string WarnOfPorts(List<Replica> newest) =>
+        newest.Find(replica => replica.Observed?.MissingPorts.Count > 0) is not { } deaf ? ""
+            : $"warning: {ReplicaText.Name(deaf)} gets traffic, but {PortReports.Describe(deaf.Observed.MissingPorts)}";
 
     // All replicas run, but one that crashes after some seconds also runs most of the time.
     private static ServiceProgress WhileWatched(
         Service service, ServiceProgress found, List<Replica> newest, WaitSoFar waiting)
     {
-        if (!IsWatched(service) && !IsPausedByFailure(service))
-            return found;
         var restarted = newest.Where(replica => replica.FailuresInRow > 0).MaxBy(replica => replica.FailuresInRow);
         var watched = $"version {service.Version} is still being watched";
         if (restarted is null)
             return found with { Outcome = Outcome.Working, Detail = watched };
-        var outcome = IsPausedByFailure(service) ? Outcome.Waiting : Outcome.Working;
+        var outcome = service.IsPausedByFailure() ? Outcome.Waiting : Outcome.Working;
         return found with
         {
             Outcome = IsHopeless(restarted, service.Spec, waiting) ? Outcome.Failed : outcome,
@@ -127,11 +127,6 @@ internal static class ServerProgress
             Culprit = restarted,
         };
     }
-
-    // The cluster monitors a version only if the compose file sets a time for that, or a rollback after a failure.
-    private static bool IsWatched(Service service) => service.Rollout is { State: RolloutState.RolloutRunning }
-        && (service.Spec.Update?.MonitorMs > 0
-            || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
 
     private static Replica? LastFailed(Service service, IEnumerable<Replica> replicas) => replicas
         .Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision && JobProgress.IsFailed(r))

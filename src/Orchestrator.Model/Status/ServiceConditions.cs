@@ -20,6 +20,9 @@ public static class ServiceConditions
             return ConditionSleeping;
         if (service.Spec.Job is not null)
             return OfJob(state, status);
+        var resting = state.ReplicasOf(service.Id).Slots.Values.Count(slot => service.Rests(slot.All));
+        if (resting >= Math.Max(1, status.Asked))
+            return ConditionRunning;
         var newest = state.ReplicasOf(service.Id).Slots.Values.Select(slot => slot.Newest).OfType<Replica>()
             .Where(replica => replica.SpecRevision == service.SpecRevision).ToList();
         if (newest.Exists(r => IsRestarting(r, nowMs) || (status.Running < status.Asked && HasFailed(r))))

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Status;
@@ -17,6 +18,9 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
 
     /// <summary>The number of slots that serve, also with a replica that must be replaced.</summary>
     public int Serving { get; init; }
+
+    /// <summary>Says after a failed update what serves now, and how to go back. Otherwise it is empty.</summary>
+    public string Advice { get; init; } = "";
 
     public bool WaitsForPerson => Outcome is Outcome.AwaitsCommand or Outcome.Paused;
 
@@ -65,10 +69,23 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
             .GroupBy(r => r.Slot).Select(slot => slot.MaxBy(r => (r.CreatedRevision, r.Revision))!).OrderBy(r => r.Slot)
             .ToList();
         if (!JobProgress.IsAwaited(service, stack))
-            return ServerProgress.Of(status, newest, replicas, waiting, change);
+            return ServerProgress.Of(status, newest, replicas, waiting, change) with
+            {
+                Advice = AdviseOf(service, replicas),
+            };
         var job = JobProgress.Of(status, newest, replicas, waiting);
         return job.Outcome == Outcome.Up && service.Name == stack.CleaningJob
             ? job with { Outcome = Outcome.Working, Detail = "the routes are being opened" } : job;
+    }
+
+    private static string AdviseOf(Service service, IEnumerable<Replica> replicas)
+    {
+        if (!service.IsUnderWay() || service.IsRollback() || Rollouts.LastGood(service) is not { } good)
+            return "";
+        var isServed = replicas.Any(r => r.ServiceId == service.Id && r.IsServing() && r.FailuresInRow == 0
+            && r.Desired == DesiredState.DesiredRunning);
+        return $"{service.Id} {(isServed ? "still serves" : "is down")}; `orc rollout abort {service.Id}` returns it "
+            + $"to version {Number(good.Version)}";
     }
 
     // A copy takes as long as its data needs. A reason from before the change may be that of the last attempt.

@@ -83,6 +83,7 @@ public sealed class WaitingTests
         var progress = ServiceProgress.Of(picture, s_short, new AppliedChange(9)).Single();
         Assert.Equal((Outcome.Failed, "version 2 was rolled back to 1: web.2 failed: exit code 1"), (progress.Outcome, progress.Detail));
         Assert.Same(failed, progress.Culprit);
+        service.Rollout.State = RolloutState.RolloutComplete;
         Assert.Equal(Outcome.Up, ServiceProgress.Of(picture, s_short, new AppliedChange(10)).Single().Outcome);
     }
 

@@ -3,6 +3,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Agents;
+using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 
@@ -25,7 +26,8 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
     {
         foreach (var replica in ChangedReplicas.Replicas(entry.Change, entry.State)
             .Concat(NewlyWithTraffic(before, entry))
-            .Concat(OnReturnedNodes(entry)).Concat(OnSilentNodes(entry.State)))
+            .Concat(OnReturnedNodes(entry)).Concat(OnSilentNodes(entry.State))
+            .Concat(entry.State.ReplicasOf($"{ReleaseStory.Stack}/web").All))
             if (Oracle.IsBackend(entry.State, replica))
                 _lastBackendMs[replica.Id] = Cluster.Time.NowMs;
         _stoppedByRemoval.UnionWith(entry.Change.Operations.Select(o => o.SetDesired?.ReplicaId).OfType<string>()

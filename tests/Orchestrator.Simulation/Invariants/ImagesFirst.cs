@@ -6,7 +6,7 @@ using Orchestrator.Simulation.Running;
 namespace Orchestrator.Simulation.Invariants;
 
 /// <summary>An update stops a serving replica only if another one of its slot serves, or if a node has the new
-/// image.</summary>
+/// image. Jobs are an exception, because they may end at any time.</summary>
 internal sealed class ImagesFirst(SimulatedCluster cluster) : Invariant(cluster)
 {
     public override void Reconciled(ClusterState state, long nowMs, ReconcileResult result)
@@ -22,7 +22,8 @@ internal sealed class ImagesFirst(SimulatedCluster cluster) : Invariant(cluster)
     }
 
     private static bool IsForUpdate(ClusterState state, Service service, Replica replica) =>
-        !service.Removing && service.Rollout?.WithoutTraffic.Count == 0 && replica.SpecRevision != service.SpecRevision
+        service is { Removing: false, Spec.Job: null, Rollout.WithoutTraffic.Count: 0 }
+        && replica.SpecRevision != service.SpecRevision
             && AskedSlots.Of(state, service).Contains(replica.Slot)
         && state.Nodes.GetValueOrDefault(replica.NodeId) is { Status: NodeStatus.NodeReady, Availability: Availability.Active } node && Oracle.Allows(service.Spec, node)
         && (service.Spec.Mode != ServiceMode.Global || AskedSlots.SlotOf(node) == replica.Slot);

@@ -19,5 +19,6 @@ services:
         delay: 1s
         failure_action: continue
         monitor: 2s
+        x-orc-run-again: true
         max_failure_ratio: "0.5"
         order: stop-first

@@ -45,7 +45,7 @@ public sealed class EndpointViewTests
         ])));
         stack.Networks.AddRange([new NetworkSpec { Name = "back", Internal = true }, new NetworkSpec { Name = "one" }, new NetworkSpec { Name = "two" }]);
         _cluster.Do(Specs.Put(stack));
-        Assert.Null(Outward());
+        Assert.Equal("shop_default", Outward());
         _cluster.Settle(5000);
         foreach (var replica in Replicas.Where(r => r.IsLive()))
             Observe(replica, o => o.Addresses["shop_two"] = $"10.162.16.{replica.Slot + 1}");

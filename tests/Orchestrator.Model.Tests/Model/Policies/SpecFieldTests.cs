@@ -45,7 +45,7 @@ public sealed class SpecFieldTests
         CronSpec: schedule time_zone zone overlap skip_missed keep
         ZoneRules: first_offset_s at_s offsets_s
         RolloutPolicy: parallelism delay_ms failure_action monitor_ms max_failure_ppm order progress_deadline_ms canary
-        RolloutPolicy: canary_percent blue_green manual_promotion keep_old_ms
+        RolloutPolicy: canary_percent blue_green manual_promotion keep_old_ms runs_again
         Ulimit: soft hard
         LogOptions: max_size_bytes max_files
         Device: target permissions

@@ -41,6 +41,7 @@ public sealed class FindingWayTests
         _shop.Apply(Db(device, image: "postgres:18"));
         var undo = new SteerRollout { ServiceId = "shop/db", Verb = RolloutVerb.RolloutUndo };
 
-        Assert.Equal(FindingKind.Volumes, Assert.Single(_shop.Find(new Operation { SteerRollout = undo })).Kind);
+        var kinds = _shop.Find(new Operation { SteerRollout = undo }).Select(finding => finding.Kind);
+        Assert.Equal([FindingKind.Volumes, FindingKind.EarlierProgram], kinds);
     }
 }

@@ -158,7 +158,8 @@ public sealed class MountRiskTests
         _shop.Apply(s_specs["volume"]());
         var undo = new SteerRollout { ServiceId = "shop/db", Verb = RolloutVerb.RolloutUndo };
 
-        Assert.Equal(risks, _shop.Examine(new Operation { SteerRollout = undo }).Count);
+        var found = _shop.Examine(new Operation { SteerRollout = undo });
+        Assert.Equal(risks, found.Count(r => r.Kind == RiskKind.OtherData));
     }
 
     [Fact]

@@ -43,6 +43,7 @@ public sealed class RolloutReturnTests
         Apply(Specs.Service("web", 2, "next"), "front", "default");
         Assert.Equal(["shop_default"], Web.VirtualIps.Keys);
         Assert.Null(Undo().Refusal);
+        _cluster.Settle(2000);
         Assert.Equal(["shop_front"], Web.VirtualIps.Keys);
     }
 

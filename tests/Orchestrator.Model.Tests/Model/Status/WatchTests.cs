@@ -1,0 +1,83 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Status;
+
+/// <summary>An update without a health check is up only after its last replica has run for five seconds.</summary>
+public sealed class WatchTests
+{
+    private readonly FakeCluster _cluster = new FakeCluster();
+
+    public WatchTests() => _cluster.AddNode("a");
+
+    private Service Web => _cluster.State.Services["shop/web"];
+
+    [Theory, InlineData(500), InlineData(2000), InlineData(4500)]
+    public void A_version_that_crashes_within_the_watch_fails_and_names_the_way_back(long lifeMs)
+    {
+        Update(new ServiceSpec());
+
+        var verdict = _cluster.AwaitVerdict(() => EndAfter(lifeMs, exitCode: 3));
+
+        Assert.Equal(VerdictState.Failed, verdict.State);
+        Assert.Equal(
+            "shop/web is down; `orc rollout abort shop/web` returns it to version 1", verdict.Causes[0].Advice);
+    }
+
+    [Fact]
+    public void A_late_crash_causes_the_rollback_that_the_file_asks_for()
+    {
+        Update(new ServiceSpec { Update = new RolloutPolicy { FailureAction = FailureAction.Rollback } });
+
+        var verdict = _cluster.AwaitVerdict(() => EndAfter(4000, exitCode: 3));
+
+        Assert.Equal((VerdictState.Failed, 1), (verdict.State, Web.Version));
+    }
+
+    [Fact]
+    public void The_last_old_replica_of_start_first_outlives_a_late_crash()
+    {
+        Update(new ServiceSpec { Update = new RolloutPolicy { Order = RolloutOrder.StartFirst } });
+
+        var verdict = _cluster.AwaitVerdict(() => EndAfter(4000, exitCode: 3));
+
+        Assert.StartsWith("shop/web still serves", verdict.Causes[0].Advice);
+    }
+
+    [Fact]
+    public void A_good_update_is_up_when_its_rollout_is_complete()
+    {
+        Update(new ServiceSpec());
+
+        Assert.Equal(VerdictState.Up, _cluster.AwaitVerdict().State);
+        Assert.InRange(Web.Rollout.FinishedMs - _cluster.Live("web")[0].RunningMs, 5000, 5200);
+    }
+
+    [Fact]
+    public void A_service_that_rests_between_its_runs_is_up_and_has_no_finding()
+    {
+        Update(new ServiceSpec { Restart = new RestartPolicy { DelayMs = 600_000 } });
+
+        var verdict = _cluster.AwaitVerdict(() => EndAfter(2000, exitCode: 0));
+        _cluster.Skip(120_000);
+
+        Assert.Equal((VerdictState.Up, false), (verdict.State, Web.IsUnderWay()));
+        Assert.Empty(WorkloadChecks.Of(_cluster.State, _cluster.NowMs));
+    }
+
+    private void Update(ServiceSpec settings)
+    {
+        ServiceSpec Of(string image) => Specs.Service("web", image: image).With(spec => spec.MergeFrom(settings));
+        _cluster.Apply(Of("one"));
+        _cluster.Settle(2000);
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Of("two"))));
+    }
+
+    private void EndAfter(long lifeMs, int exitCode)
+    {
+        foreach (var replica in _cluster.Live("web").Where(each => each.Spec.Container.Image == "two"))
+            if (replica.RunningMs > 0 && _cluster.NowMs - replica.RunningMs >= lifeMs)
+                _cluster.End(replica, exitCode);
+    }
+}
