@@ -22,11 +22,13 @@ public static class EndpointView
     {
         if (service.Removing || service.VirtualIps.Count == 0)
             return null;
-        var spec = SpecOf(service);
         var running = state.ReplicasOf(service.Id).All
             .Where(r => !service.HasNoTraffic(r.SpecRevision) && IsReachable(state, r)).ToList();
+        var leading = LeadingVersion.Choose(service, SpecOf(service), running);
+        var spec = leading.Spec;
         var endpoint = new ServiceEndpoint { ServiceId = service.Id, Stack = service.Stack, Name = service.Name };
-        endpoint.Networks.AddRange(service.VirtualIps.OrderBy(v => v.Key, StringComparer.Ordinal).Select(v => OnNetwork(state, service.Stack, spec, v.Key, v.Value, running)));
+        endpoint.Networks.AddRange(service.VirtualIps.OrderBy(v => v.Key, StringComparer.Ordinal)
+            .Select(v => OnNetwork(state, service, leading, v.Key, running)));
         if (OutwardOf(state, service, spec, running) is { } outward)
             foreach (var network in endpoint.Networks)
                 network.Outward = network.NetworkId == outward;
@@ -139,19 +141,27 @@ public static class EndpointView
         return given;
     }
 
-    private static EndpointNetwork OnNetwork(ClusterState state, string stack, ServiceSpec spec, string networkId, string virtualIp, List<Replica> running)
+    // A service that leaves a network keeps its names there, as long as it has old replicas in it.
+    private static IEnumerable<string> AliasesOn(
+        string networkId, Service service, ServiceSpec spec, List<Replica> running) =>
+        running.Select(service.SpecOf).Prepend(spec)
+            .Select(each => each.Networks.Where(a => NetworkNames.IdOf(service.Stack, a) == networkId).ToList())
+            .FirstOrDefault(attachments => attachments.Count > 0)?.SelectMany(a => a.Aliases) ?? [];
+
+    private static EndpointNetwork OnNetwork(
+        ClusterState state, Service service, LeadingVersion leading, string networkId, List<Replica> running)
     {
-        var network = new EndpointNetwork { NetworkId = networkId, VirtualIp = virtualIp };
-        network.Aliases.AddRange(spec.Networks.Where(a => NetworkNames.IdOf(stack, a) == networkId).SelectMany(a => a.Aliases));
+        var network = new EndpointNetwork { NetworkId = networkId, VirtualIp = service.VirtualIps[networkId] };
+        network.Aliases.AddRange(AliasesOn(networkId, service, leading.Spec, running));
         int WeightOf(Replica replica) => NodeWeight.Of(state.Nodes.GetValueOrDefault(replica.NodeId)) is > 1 and var weight ? weight : 0;
         var here = running.Where(r => r.Observed.Addresses.ContainsKey(networkId)).ToList();
-        network.Backends.AddRange(WithoutSilent(state, here.FindAll(r => r.IsServing()))
-            .Select(r => Backend(state, r, networkId, WeightOf(r))));
+        var serving = here.FindAll(r => r.IsServing() && !leading.Others.Contains(r.SpecRevision));
+        network.Backends.AddRange(WithoutSilent(state, serving).Select(r => Backend(state, r, networkId, WeightOf(r))));
         if (here.Count <= PeersMost)
             network.Starting.AddRange(here.Where(IsStarting).Select(r => Backend(state, r, networkId)));
         // Clients reach only healthy replicas (backends). But replicas with a stable identity, such as those of a
         // database cluster, must often find each other before they become healthy. So all of them are listed by slot.
-        if (spec.StableIdentity)
+        if (leading.Spec.StableIdentity)
             network.Slots.AddRange(here.Select(r => Backend(state, r, networkId)));
         return network;
     }

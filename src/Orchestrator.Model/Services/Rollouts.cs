@@ -159,10 +159,10 @@ internal static class Rollouts
         }
         else
             return Refuse.Conflict($"service {service.Id}: it has no good version to return to");
-        // The new version gets the traffic with this change. So the virtual IPs that only the earlier version needed
-        // become free.
-        if (service.HasNoTraffic() && !next.HasNoTraffic()
-            && ServiceChanges.GiveVirtualIps(draft, next) is { } exhausted)
+        // The virtual IPs that only the earlier version needed become free when the new one has all traffic.
+        var takesOver = (service.HasNoTraffic() && !next.HasNoTraffic())
+            || (draft.Level >= FormatLevel.Sixth && service.IsUnderWay() && !next.IsUnderWay());
+        if (takesOver && ServiceChanges.GiveVirtualIps(draft, next) is { } exhausted)
             return exhausted;
         draft.Put(next);
         if (service.IsUnderWay() && !next.IsUnderWay())

@@ -144,7 +144,19 @@ internal static class ServiceChanges
                 return refusal;
             service.VirtualIps[network.Id] = address;
         }
+        if (draft.Level >= FormatLevel.Sixth && service.IsUnderWay())
+            KeepForOldReplicas(draft, service, kept);
         return null;
+    }
+
+    // An address that the file gives to another service cannot stay.
+    private static void KeepForOldReplicas(Draft draft, Service service, Dictionary<string, string> kept)
+    {
+        foreach (var (id, address) in kept.Where(known => !service.VirtualIps.ContainsKey(known.Key)))
+            if (draft.Network(id) is { } network
+                && !ChosenAddress.Reserved(draft, service.Stack, network).Contains(address)
+                && draft.ReplicasOf(service.Id).All.Any(replica => replica.IsLive() && NetworkUsers.IsOn(replica, id)))
+                service.VirtualIps[id] = address;
     }
 
     private static void Edit(Service service, ServiceSpec spec, int level)
