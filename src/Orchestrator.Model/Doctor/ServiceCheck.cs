@@ -27,7 +27,9 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     private bool LacksPlatform => state.Nodes.Values.Any(node => NodeRules.Asks(service.Spec, node, state.Cluster))
         && !state.Nodes.Values.Any(node => NodeRules.Suits(service.Spec, node, state.Cluster));
 
+    // A global service may still serve on nodes that its constraints forbid, for which it has no slots.
     private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
+        && (_asked.Count > 0 || ServiceCounts.Serving(state, service) == 0)
         && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null || IsReachedInVain);
 
     // Its requests wait, so a slow start is no problem yet.
@@ -45,6 +47,13 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             return Describe(one);
         if (isDown && (service.Sleep?.Phase == SleepPhase.Failed || Slots.Count(slot => slot.IsDone) == _asked.Count))
             return FindUnserved();
+        if (FormerConstraints.FindModel(state, service) is not null)
+            return new Finding
+            {
+                Subject = "service", Stack = service.Stack, About = service.Id, RemedyKind = RemedyKind.FindPlace,
+                Problem = $"{service.Id}: {FormerConstraints.Describe(service.Spec)}",
+                Remedy = "label a node for it, or change its constraints",
+            };
         var text = FindSlowCrashes().FirstOrDefault() ?? FindFailedRun() ?? FindHangingRun();
         return text is null ? null : new Finding
         {

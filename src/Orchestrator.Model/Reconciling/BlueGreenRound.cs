@@ -60,24 +60,9 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
     /// <summary>Returns the version that has the traffic as a service of its own with a complete rollout. So the usual
     /// rules can be applied to it. The number of replicas and the placement rules come from the current service,
     /// because a change of them applies to all versions.</summary>
-    private Service? VersionWithTraffic()
-    {
-        if (service.VersionWithTraffic() is not { } version)
-            return null;
-        var spec = PlacementRules.Of(service, version.Spec);
-        spec.Replicas = service.Spec.Replicas;
-        return new()
-        {
-            Id = service.Id,
-            Stack = service.Stack,
-            Name = service.Name,
-            Spec = spec,
-            SpecRevision = version.SpecRevision,
-            Version = version.Version,
-            Sleep = service.Sleep,
-            Rollout = new() { State = RolloutState.RolloutComplete, Held = true },
-        };
-    }
+    private Service? VersionWithTraffic() => service.VersionWithTraffic() is not { } version ? null
+        : StandIns.Of(
+            round.State, service, PlacementRules.Of(service, version.Spec), version.SpecRevision, version.Version);
 
     /// <summary>Stops replicas of versions that are not needed any more. If a version has just lost the traffic, its
     /// replicas keep running for a while, because the service may return to it.</summary>

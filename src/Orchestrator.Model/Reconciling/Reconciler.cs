@@ -96,6 +96,8 @@ public static class Reconciler
             new RunRound(round, service).Run();
         else if (service.IsAsleep())
             SleepRound.Run(round, service);
+        else if (BlockedRound.FindStandIn(round.State, service) is { } standIn)
+            BlockedRound.Run(round, service, standIn);
         // A server of an earlier release may have started a blue-green rollout although both versions write to the same
         // files. They must not run at once, so this service is updated in the normal way.
         else if (service is { Removing: false, Stopped: false, Rollout.WithoutTraffic.Count: > 0 }

@@ -22,7 +22,7 @@ internal sealed class RolloutProgress
     private readonly HashSet<SlotView> _troubled;
     private readonly int _slots;
     private readonly AskedSlots _asked;
-    private readonly string? _failingJob;
+    private readonly string? _failingJob, _block;
     private int _canariesLeft;
 
     /// <param name="round">The reconciliation that collects the operations.</param>
@@ -30,9 +30,10 @@ internal sealed class RolloutProgress
     /// <param name="asked">The slots that the service asks for.</param>
     /// <param name="views">The slots of the service. Slots in which the reconciler has no work may be missing, unless
     /// an earlier version still runs.</param>
-    public RolloutProgress(Round round, Service service, AskedSlots asked, List<SlotView> views)
+    /// <param name="block">The reason why the rollout cannot begin in any slot, or null.</param>
+    public RolloutProgress(Round round, Service service, AskedSlots asked, List<SlotView> views, string? block = null)
     {
-        (_round, _service, _asked, _slots) = (round, service, asked, views.Count);
+        (_round, _service, _asked, _slots, _block) = (round, service, asked, views.Count, block);
         (_policy, _proof) = (service.PolicyOfRollout(), new ReplicaProof(round, service));
         // An update of the image runs unattended, so the cluster rolls it back after a failure.
         if (UpdateRecords.IsUpdating(service))
@@ -144,7 +145,7 @@ internal sealed class RolloutProgress
 
     private (RolloutState, string) Judge(List<SlotView> views, string? waitsFor)
     {
-        if (IsComplete(views))
+        if (_block is null && IsComplete(views))
             return WaitsForPromotion ? (RolloutState.RolloutCanary, Ready())
                 // Nodes that are down or drained now will still run the earlier version when they return. So the update
                 // of a global service is not complete, and its canary phase continues.
@@ -157,7 +158,7 @@ internal sealed class RolloutProgress
             return (RolloutState.RolloutPaused, Reason(troubled) + WhyNotBack());
         if (IsCanary && !IsHalted && (_service.Rollout.State == RolloutState.RolloutCanary || HasCanaries(views)))
             return (RolloutState.RolloutCanary, Canaries(away: 0));
-        return (RolloutState.RolloutRunning, waitsFor ?? (_service.HasNoTraffic() ? WithoutRoom(views) : ""));
+        return (RolloutState.RolloutRunning, _block ?? waitsFor ?? (_service.HasNoTraffic() ? WithoutRoom(views) : ""));
     }
 
     private string Canaries(int away) =>
@@ -255,7 +256,7 @@ internal sealed class RolloutProgress
     {
         var progressMs = ProgressMs(views);
         // A job that has not failed may take as long as it needs.
-        if (_failingJob is not null && _round.IsPast(progressMs + Deadline))
+        if ((_block ?? _failingJob) is not null && _round.IsPast(progressMs + Deadline))
             return true;
         return views.Exists(v => IsUnfinished(v) && _round.IsPast(Math.Max(progressMs, AwaitedSinceMs(v)) + Deadline));
     }
@@ -319,7 +320,7 @@ internal sealed class RolloutProgress
     {
         if (troubled.Count == 0)
             return $"no replica became ready within {Amount.Seconds(Deadline)}"
-                + (_failingJob is null ? "" : $", because {_failingJob}");
+                + ((_block ?? _failingJob) is { } cause ? $", because {cause}" : "");
         var (view, more) = (troubled.MinBy(v => v.Number)!, troubled.Count - 1);
         var ended = view.Ended.LastOrDefault(r => IsCurrent(r) && RestartRule.IsFailure(r, _service.Spec.Restart));
         return string.Create(CultureInfo.InvariantCulture, $"{_service.Name}.{view.Number} failed: {(ended is null ? "its node was lost" : RestartRule.Reason(ended))}")

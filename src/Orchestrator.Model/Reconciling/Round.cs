@@ -310,12 +310,16 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     private Node? LastNode(Wanted wanted) =>
         state.Nodes.GetValueOrDefault(state.ReplicasOf(wanted.Service.Id).Slot(wanted.Replica.Slot).All.LastOrDefault(r => r.Id != wanted.Replica.Id && r.IsPlaced())?.NodeId ?? "");
 
-    // Stops the old replicas on a drained node although no other node can take the new one. The drained node must
-    // become empty.
+    /// <summary>Returns whether the replica must stop even without a successor, because its node must become empty.
+    /// </summary>
+    public bool IsDrained(Replica replica) =>
+        state.Nodes.GetValueOrDefault(replica.NodeId)?.Availability == Availability.Drain;
+
     private void GoWithoutPlace(Wanted wanted, Explanation why)
     {
-        foreach (var predecessor in wanted.Predecessors.Where(p => !_leaving.Contains(p.Id) && MayGo(wanted.Service, p)))
-            Shut(predecessor, Explanation.NoOtherPlace);
+        foreach (var predecessor in wanted.Predecessors.Where(p => IsDrained(p) && !_leaving.Contains(p.Id)))
+            if (MayGo(wanted.Service, predecessor))
+                Shut(predecessor, Explanation.NoOtherPlace);
         Hold(wanted, why);
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class ServiceRound
         if (step == ExchangeStep.Stop && mayStop)
             view.Shut(old);
         // A replica on a drained node is stopped even if no other node can take it, because the node must become empty.
-        else if (step == ExchangeStep.NoPlace && mustLeave && mayStop)
+        else if (step == ExchangeStep.NoPlace && mustLeave && mayStop && round.IsDrained(old))
             view.Shut(old, Explanation.NoOtherPlace);
         if (step == ExchangeStep.Stop && !old.IsPlaced() && view.Going.Count == 0)
             Start(wanted);

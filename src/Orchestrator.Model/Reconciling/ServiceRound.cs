@@ -301,7 +301,7 @@ internal sealed partial class ServiceRound(
             view.IsGood = view.IsGood || !RestartRule.IsFailure(last!, service.Spec.Restart);
             // Stops the replicas on a drained node although the slot gets no other replica, because the node must
             // become empty.
-            foreach (var replica in _groups.Leaving(view).Where(r => round.MayGo(service, r)))
+            foreach (var replica in _groups.Leaving(view).Where(r => round.IsDrained(r) && round.MayGo(service, r)))
                 view.Shut(replica, Explanation.SuccessorFailed);
             return;
         }

@@ -35,6 +35,7 @@ internal static class ServiceChanges
         else
             Edit(next, spec, draft.Level);
         next.Removing = false;
+        next.FormerConstraints = known is null ? null : FormerConstraints.After(draft, known, spec);
         if (starts && next.Stopped)
             EndStop(next, draft.NowMs);
         CronTimes.Renew(next, known?.Spec.Job?.Cron, draft.NowMs, draft.Level);

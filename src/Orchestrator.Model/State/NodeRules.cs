@@ -26,16 +26,18 @@ internal static class NodeRules
         replica.IsPlaced() && node is not null && (node.Availability == Availability.Drain || !Allows(service, node, cluster));
 
     /// <summary>Returns whether the service's constraints allow the node.</summary>
-    public static bool Allows(Service service, Node node, Cluster? cluster) => Meets(service.Spec, node, cluster);
+    public static bool Allows(Service service, Node node, Cluster? cluster) =>
+        Meets(service.Spec.Constraints, node, cluster);
 
     /// <summary>Returns whether the constraints and the platform that a user wrote allow the node.</summary>
     public static bool Asks(ServiceSpec spec, Node node, Cluster? cluster) =>
-        (spec.Platform.Length == 0 || Platform.Fits(spec.Platform, node.Description)) && Meets(spec, node, cluster);
+        (spec.Platform.Length == 0 || Platform.Fits(spec.Platform, node.Description))
+        && Meets(spec.Constraints, node, cluster);
 
     /// <summary>Returns whether a new replica may run on the node, if that is ready and has room.</summary>
     public static bool Suits(ServiceSpec spec, Node node, Cluster? cluster) =>
         Asks(spec, node, cluster) && SpecPlatforms.RunsImage(spec, node) && SpecPlatforms.RunsPartners(spec, node);
 
-    private static bool Meets(ServiceSpec spec, Node node, Cluster? cluster) =>
-        spec.Constraints.All(text => Constraint.Parse(text)?.Allows(node, cluster) ?? false);
+    public static bool Meets(IEnumerable<string> constraints, Node node, Cluster? cluster) =>
+        constraints.All(text => Constraint.Parse(text)?.Allows(node, cluster) ?? false);
 }

@@ -52,6 +52,7 @@ public static class ServiceCounts
             IsRunning(service, replica) && !state.Nodes.GetValueOrDefault(replica.NodeId).Answers());
         status.Lacking = AskedSlots.Of(state, service).All.Count(slot => !IsFilled(state, service, slot));
         status.OldLimits = ReplicaLimits.ToReplace(state, service).Count();
+        status.Blocked = FormerConstraints.FindModel(state, service) is not null;
         return status;
     }
 

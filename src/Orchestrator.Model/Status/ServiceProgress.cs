@@ -61,6 +61,10 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         if (service.Stopped)
             return new ServiceProgress(service.Name, 0, 0, Outcome.AwaitsCommand,
                 $"it stays stopped until `orc stack start {service.Stack}`", null);
+        if (status.Blocked && !service.IsAsleep())
+            return new ServiceProgress(
+                service.Name, 0, status.Asked, waiting.IsLong ? Outcome.Failed : Outcome.Waiting,
+                FormerConstraints.Describe(service.Spec), null) { Serving = status.Serving };
         if (status.OldLimits > 0)
             return LimitProgress.Of(status, replicas, waiting, change);
         // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.
