@@ -46,7 +46,7 @@ internal sealed class RolloutProgress
         IsLate = IsLateWith(views);
     }
 
-    public RolloutOrder Order => _service.Spec.IsFenced() ? RolloutOrder.StopFirst : _policy.Order;
+    private RolloutOrder Order => _service.Spec.IsFenced() ? RolloutOrder.StopFirst : _policy.Order;
 
     /// <summary>The number of slots that may be replaced at once.</summary>
     public int Parallelism => !_policy.HasParallelism || _service.Spec.StableIdentity ? 1

@@ -43,6 +43,7 @@ internal sealed partial class ServiceRound(
         }
         FindSlotsWithWork();
         _moves = new(round, service, _asked);
+        HideElders();
         HideTwins();
         _rollout = new(round, service, _asked, _views);
         _groups = new SlotGroups(round.State, service, _moves);
@@ -59,7 +60,7 @@ internal sealed partial class ServiceRound(
 
     private RolloutState BringToSpec()
     {
-        _updating = _views.Exists(v => v.Up.Exists(r => !IsCurrent(r)));
+        _updating = _elders.Count > 0 || _views.Exists(v => v.Up.Exists(r => !IsCurrent(r)));
         _waitsFor = StartCondition.WaitsFor(round.State, service, ImmutableHashSet<string>.Empty) ?? DependencyRestart.WaitsFor(round.State, service);
         var views = _views.OrderBy(RankOf).ToList();
         views.ForEach(CleanUp);
@@ -70,6 +71,7 @@ internal sealed partial class ServiceRound(
         ReplaceNext();
         var state = _rollout.Report(_views, _outdated.Count > 0 && !service.IsRollback() ? _waitsFor?.Message : null);
         FollowLimits();
+        KeepElders();
         return state;
     }
 
@@ -83,7 +85,8 @@ internal sealed partial class ServiceRound(
     /// replaced at once, and the others wait for them.</summary>
     private void FindSlotsWithWork()
     {
-        _views.AddRange(Unsettled.Where(_asked.Contains).Concat(_asked.MissingFrom(replicas, Unsettled)).Select(View));
+        var missing = IsPartial ? [] : _asked.MissingFrom(replicas, Unsettled);
+        _views.AddRange(Unsettled.Where(_asked.Contains).Concat(missing).Select(View));
         if (!isAnotherVersion && ((service.IsUnderWay() && service.History.Count > 0) || _views.Exists(IsMixed)))
             _views.AddRange(replicas.Slots.Keys.Where(slot => _asked.Contains(slot) && !replicas.Unsettled.Contains(slot)).Select(View));
         JobSlots.Limit(service, _asked, replicas, _views);
@@ -436,7 +439,8 @@ internal sealed partial class ServiceRound(
 
     // The new replica cannot start before the old one stops (start-first) if both would write to the same files.
     private bool MayStartBeside(Replica old) =>
-        _rollout.Order == RolloutOrder.StartFirst && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec);
+        service.PolicyOfRollout().Order == RolloutOrder.StartFirst && !service.Spec.IsFenced()
+        && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec);
 
     private Replica? KeepBest(SlotView view, IEnumerable<Replica> alike)
     {

@@ -28,6 +28,9 @@ internal sealed class SlotView
     /// <summary>Replicas that should run, and have not ended.</summary>
     public List<Replica> Up { get; } = [];
 
+    /// <summary>All replicas of the three lists, oldest first.</summary>
+    public IEnumerable<Replica> All => Ended.Concat(Going).Concat(Up).OrderBy(replica => replica.CreatedRevision);
+
     /// <summary>The replica that this reconciliation has created for the slot.</summary>
     public Replica? Successor { get; set; }
 
