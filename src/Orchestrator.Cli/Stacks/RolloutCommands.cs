@@ -31,6 +31,9 @@ internal static class RolloutCommands
             shell, "restart", "Restart all replicas of a service, one after the other", RolloutVerb.RolloutRestart),
     };
 
+    public static Option<bool> OpenRoutes() =>
+        Flag.Switch("--open-routes", "also take back the protections that routes have got since");
+
     private static Argument<string> Service() => new("SERVICE") { Description = ServiceCommands.Names };
 
     private static Command Steering(Shell shell, string name, string description, RolloutVerb verb)
@@ -39,22 +42,26 @@ internal static class RolloutCommands
         var command = new Command(name, description) { service };
         waiting.AddTo(command);
         return shell.On(command, (session, parse, cancellation) => SteerAsync(
-            session, parse, (waiting, new ConsentOptions()), parse.GetRequiredValue(service), verb, 0, cancellation));
+            session, parse, (waiting, new ConsentOptions()),
+            new SteerRolloutRequest { Service = parse.GetRequiredValue(service), Verb = verb }, cancellation));
     }
 
     private static Command Abort(Shell shell)
     {
         var (service, waiting) = (Service(), new WaitOptions(waitsByDefault: false));
-        var consent = new ConsentOptions();
-        var command = new Command("abort", "Cancel a rollout and return to the last good version") { service };
+        var (consent, opens) = (new ConsentOptions(), OpenRoutes());
+        var command = new Command("abort", "Cancel a rollout and return to the last good version") { service, opens };
         consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var found = (await ServiceCommands.FindAsync(session, parse.GetRequiredValue(service), cancellation)).Service;
+            var request = new SteerRolloutRequest
+            {
+                Service = found.Id, Verb = RolloutVerb.RolloutUndo, OpensRoutes = parse.GetValue(opens),
+            };
             return found.IsUnderWay()
-                ? await SteerAsync(
-                    session, parse, (waiting, consent), found.Id, RolloutVerb.RolloutUndo, 0, cancellation)
+                ? await SteerAsync(session, parse, (waiting, consent), request, cancellation)
                 : throw new RefusedException(
                     $"service {found.Id} has no rollout that could be cancelled; to return to an earlier version, use "
                     + "`orc rollout undo`");
@@ -69,22 +76,26 @@ internal static class RolloutCommands
             Description = "version from `orc rollout history` [the last good one]",
             HelpName = "VERSION",
         };
-        var consent = new ConsentOptions();
-        var command = new Command("undo", "Roll back to an earlier version") { service, to };
+        var (consent, opens) = (new ConsentOptions(), OpenRoutes());
+        var command = new Command("undo", "Roll back to an earlier version") { service, to, opens };
         consent.AddTo(command);
         waiting.AddTo(command);
-        return shell.On(command, (session, parse, cancellation) => SteerAsync(
-            session, parse, (waiting, consent), parse.GetRequiredValue(service), RolloutVerb.RolloutUndo,
-            parse.GetValue(to), cancellation));
+        SteerRolloutRequest RequestOf(ParseResult parse) => new SteerRolloutRequest
+        {
+            Service = parse.GetRequiredValue(service), Verb = RolloutVerb.RolloutUndo, ToVersion = parse.GetValue(to),
+            OpensRoutes = parse.GetValue(opens),
+        };
+        return shell.On(command, (session, parse, cancellation) =>
+            SteerAsync(session, parse, (waiting, consent), RequestOf(parse), cancellation));
     }
 
     private static async Task<int> SteerAsync(
-        Session session, ParseResult parse, (WaitOptions, ConsentOptions) options, string name, RolloutVerb verb,
-        int version, CancellationToken cancellation)
+        Session session, ParseResult parse, (WaitOptions, ConsentOptions) options, SteerRolloutRequest request,
+        CancellationToken cancellation)
     {
         var (waiting, consent) = options;
-        var found = (await ServiceCommands.FindAsync(session, name, cancellation)).Service;
-        var request = new SteerRolloutRequest { Service = found.Id, Verb = verb, ToVersion = version, RequestId = Session.NewRequestId() };
+        var found = (await ServiceCommands.FindAsync(session, request.Service, cancellation)).Service;
+        (request.Service, request.RequestId) = (found.Id, Session.NewRequestId());
         request.Asks = consent.Asks(session, parse);
         var answer = await consent.CallAsync(
             session, parse, request.Accept,

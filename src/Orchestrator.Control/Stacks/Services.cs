@@ -83,6 +83,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     {
         var id = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service).Id;
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
+        steer.SteerRollout.OpensRoutes = request.OpensRoutes && proposals.Level >= FormatLevel.Sixth;
         Expect(steer.SteerRollout, request.ExpectedSpecRevision);
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Isolating;
-using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -33,7 +32,7 @@ public static class RolloutReports
             return report;
         report.Old = TrafficOf(replaced.Version, replaced.SpecRevision);
         report.Changes.Add(ServiceFields.Differences(
-            Rollouts.KeepReplicas(service.Spec, replaced.Spec, state.FormatLevel), service.Spec));
+            ReturnedSpecs.KeepReplicas(service.Spec, replaced.Spec, state.FormatLevel), service.Spec));
         report.Verdict = service switch
         {
             { Spec.Http.Count: 0 } => TrafficVerdict.NoRoute,
@@ -81,9 +80,8 @@ public static class RolloutReports
             Usual = old.Version == usual?.Version,
             Changes =
             {
-                ServiceFields.Differences(service.Spec, HttpRoutes.KeepCertificates(
-                    service.Spec, state.Accounts.DemandsOn(service.Stack)
-                        .Raise(Rollouts.KeepReplicas(service.Spec, old.Spec, state.FormatLevel)))),
+                ServiceFields.Differences(service.Spec, state.Accounts.DemandsOn(service.Stack)
+                    .Raise(ReturnedSpecs.Of(service.Spec, old.Spec, state.FormatLevel))),
             },
         };
 }

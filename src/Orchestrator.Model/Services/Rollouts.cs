@@ -1,4 +1,3 @@
-using Orchestrator.Model.Autoscaling;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
@@ -52,8 +51,9 @@ internal static class Rollouts
     /// <param name="message">The reason to leave the current version, or empty if nothing was wrong with it.</param>
     /// <param name="nowMs">The leader's clock.</param>
     /// <param name="level">The cluster's format level (<see cref="FormatLevel"/>).</param>
+    /// <param name="opensRoutes">True if the routes lose the guards that later versions have added.</param>
     public static void Return(
-        Service service, ServiceVersion to, string message, long nowMs, int level)
+        Service service, ServiceVersion to, string message, long nowMs, int level, bool opensRoutes = false)
     {
         var (from, cron, withoutTraffic) =
             (service.Version, service.Spec.Job?.Cron, service.Rollout?.WithoutTraffic.ToList() ?? []);
@@ -64,7 +64,7 @@ internal static class Rollouts
             withoutTraffic.Add(to.SpecRevision);
         service.History.Remove(to);
         Retire(service, nowMs, message);
-        service.Spec = HttpRoutes.KeepCertificates(service.Spec, KeepReplicas(service.Spec, to.Spec, level));
+        service.Spec = ReturnedSpecs.Of(service.Spec, to.Spec, level, opensRoutes);
         service.SpecRevision = to.SpecRevision;
         service.Version = to.Version;
         service.Rollout = new()
@@ -83,19 +83,8 @@ internal static class Rollouts
             || SpecDifference.ReplacesReplicas(good.Spec, spec) || !SpecDifference.ReplacesReplicas(service.Spec, spec))
             return;
         var next = service.Clone();
-        Return(next, good, "", draft.NowMs, draft.Level);
+        Return(next, good, "", draft.NowMs, draft.Level, opensRoutes: true);
         draft.Put(next);
-    }
-
-    /// <summary>The number of replicas is no part of a version, unless the earlier one works only with its own.
-    /// </summary>
-    internal static ServiceSpec KeepReplicas(ServiceSpec now, ServiceSpec earlier, int level)
-    {
-        var isFree = now is { Mode: ServiceMode.Replicated, Job: null }
-            && earlier is { Mode: ServiceMode.Replicated, Job: null, Autoscale: null }
-            && !earlier.HasStandby() && !SidecarLinks.OwnersOf(earlier).Any();
-        return level >= FormatLevel.Fourth && isFree && now.Replicas != earlier.Replicas
-            ? new ServiceSpec(earlier) { Replicas = now.Replicas } : Autoscaler.Keep(now, earlier);
     }
 
     /// <summary>Returns the reason why the service cannot return to that version, or null if it can.</summary>
@@ -170,7 +159,8 @@ internal static class Rollouts
         return null;
     }
 
-    private static Refusal? TryReturn(Draft draft, Service service, ServiceVersion to, string message)
+    private static Refusal? TryReturn(
+        Draft draft, Service service, ServiceVersion to, string message, bool opensRoutes = false)
     {
         if ((FindWeakness(draft.Accounts, service, to) ?? Obstacle(service, to, draft.Network, draft.Services))
             is { } obstacle)
@@ -178,7 +168,7 @@ internal static class Rollouts
         if (draft.Level >= FormatLevel.Fourth)
             StopFailingSteps(draft, service);
         var (left, wasConfined) = (service.Spec, service.Rollout?.Confined == true);
-        Return(service, to, message, draft.NowMs, draft.Level);
+        Return(service, to, message, draft.NowMs, draft.Level, opensRoutes);
         Runs.StopOutdated(draft, service);
         if (draft.Level >= FormatLevel.Fourth)
             NoteReturn(service, left, wasConfined, hasFailed: message.Length > 0);
@@ -206,7 +196,7 @@ internal static class Rollouts
         next.Rollout ??= new() { State = RolloutState.RolloutComplete };
         var refusal = steer.Verb switch
         {
-            RolloutVerb.RolloutUndo => Undo(draft, next, steer.ToVersion),
+            RolloutVerb.RolloutUndo => Undo(draft, next, steer.ToVersion, steer.OpensRoutes),
             RolloutVerb.RolloutRestart => Restart(next, draft),
             _ => Steer(next, steer.Verb, draft.NowMs),
         };
@@ -258,7 +248,7 @@ internal static class Rollouts
         rollout.WithoutTraffic.AddRange(withoutTraffic);
     }
 
-    private static Refusal? Undo(Draft draft, Service service, int version)
+    private static Refusal? Undo(Draft draft, Service service, int version, bool opensRoutes)
     {
         if (version == service.Version)
             return Refuse.Conflict($"service {service.Id}: it is at version {version} already");
@@ -274,7 +264,7 @@ internal static class Rollouts
             return Refuse.Conflict(
                 $"service {service.Id}: version {service.Version} is a restart of {to.Version}; name an earlier one"
                 + Kept(service));
-        if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "")) is { } refusal)
+        if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "", opensRoutes)) is { } refusal)
             return refusal;
         service.History[^1].Undone = draft.Level >= FormatLevel.Fifth;
         return null;

@@ -162,8 +162,8 @@ internal static class ServiceChanges
 
     private static void Edit(Service service, ServiceSpec spec, int level)
     {
-        foreach (var version in level >= FormatLevel.Fifth ? service.History : [])
-            new AccessEdits(service.Spec, spec).ApplyTo(version.Spec);
+        foreach (var version in service.History)
+            new VersionEdits(service.Spec, spec).ApplyTo(version.Spec, level);
         service.Spec = spec.Clone();
     }
 

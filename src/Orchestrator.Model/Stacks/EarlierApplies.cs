@@ -98,7 +98,7 @@ public static class EarlierApplies
     private static ServiceSpec KeepScale(ClusterState state, Service current, ServiceSpec earlier) =>
         state.Stacks.GetValueOrDefault(current.Stack) is { } stack && Of(state, stack) is [.., var last]
         && last.Spec.Services.Any(applied => applied.Name == current.Name && applied.Replicas != current.Spec.Replicas)
-            ? Services.Rollouts.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
+            ? Services.ReturnedSpecs.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
 
     private static IEnumerable<string> Compare(StackSpec before, StackSpec after)
     {
