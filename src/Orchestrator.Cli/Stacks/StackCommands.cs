@@ -42,16 +42,16 @@ internal static class StackCommands
     private static Command Rollback(Shell shell)
     {
         var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
-        var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
-        var consent = new ConsentOptions();
-        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to };
+        var to = Flag.Number("--to", "a number from `orc stack history` [the last earlier one that was up]");
+        var (consent, opens) = (new ConsentOptions(), RolloutCommands.OpenRoutes());
+        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to, opens };
         consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>
         {
             var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
             var request = new RevertStackRequest { Stack = name, Number = number, RequestId = Session.NewRequestId() };
-            request.Asks = consent.Asks(session, parse);
+            (request.Asks, request.OpensRoutes) = (consent.Asks(session, parse), parse.GetValue(opens));
             var answer = await consent.CallAsync(
                 session, parse, request.Accept,
                 () => session.Api.RevertStackAsync(request, cancellationToken: stop).ResponseAsync, stop);

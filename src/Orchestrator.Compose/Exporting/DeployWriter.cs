@@ -157,5 +157,6 @@ internal static class DeployWriter
         { "x-orc-blue-green", policy.BlueGreen },
         { "x-orc-promote", If(policy.ManualPromotion, "manual") },
         { "x-orc-keep-old", If(policy.HasKeepOldMs, TimeOrZero(policy.KeepOldMs)) },
+        { "x-orc-run-again", policy.RunsAgain },
     }.Node;
 }

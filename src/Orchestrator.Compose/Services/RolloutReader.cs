@@ -10,7 +10,11 @@ namespace Orchestrator.Compose.Services;
 /// </summary>
 internal static class RolloutReader
 {
-    private static readonly Keys<RolloutPolicy> s_rollbackKeys = new("a rollback_config") { { "failure_action", (f, p) => p.FailureAction = ReadAction(f, "continue", "pause") } };
+    private static readonly Keys<RolloutPolicy> s_rollbackKeys = new("a rollback_config")
+    {
+        { "failure_action", (f, p) => p.FailureAction = ReadAction(f, "continue", "pause") },
+        { "x-orc-run-again", (f, p) => p.RunsAgain = f.Flag() ?? false },
+    };
 
     private static readonly Keys<RolloutPolicy> s_updateKeys = new("an update_config")
     {

@@ -1,10 +1,5 @@
-using System.Net;
 using Grpc.Core;
-using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Findings;
-using Orchestrator.Model.Sources;
-using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 using Orchestrator.Model.Users;
 
@@ -43,28 +38,8 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
             : await FailAsync(verdict.Message, stop);
     }
 
-    public async Task<EndGitRun> FailAsync(string reason, CancellationToken stop)
-    {
-        if (parts.Find(source) is not { } now
-            || !SourceSteps.MayRollBack(now, run, parts.State.Histories.GetValueOrDefault(run.Stack)))
-            return Failure(reason);
-        try
-        {
-            var request = new RevertStackRequest { Stack = run.Stack, Number = run.EarlierApply };
-            // The failed version must not stay because one directory cannot take its edits back.
-            var consent = new Consent([FindingKind.StuckEdit.Name])
-            {
-                Command = $"orc stack rollback {run.Stack} --to {run.EarlierApply}",
-            };
-            await parts.Stacks.RevertAsync(request, consent, CreateCaller(), stop);
-            return Failure($"{reason}; the stack was rolled back to apply {run.EarlierApply}");
-        }
-        catch (RpcException e)
-        {
-            return Failure(
-                $"{reason}; the stack cannot be rolled back: {new PrivateText(HideOthers(e.Status.Detail))}");
-        }
-    }
+    public async Task<EndGitRun> FailAsync(string reason, CancellationToken stop) => Failure(
+        await new RunRollback(parts, source, run).RunAsync(stop) is { } outcome ? $"{reason}; {outcome}" : reason);
 
     private async Task<StackVerdict> JudgeAsync(long timeoutMs, CancellationToken stop)
     {
@@ -76,7 +51,7 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         try
         {
             var verdict = await parts.Watches.JudgeAsync(request, stop).LastAsync(stop);
-            return new AnswerMask(parts.State, RightsOnStack, run.Stack).Apply(verdict);
+            return new AnswerMask(parts.State, RunRollback.RightsOn(run.Stack), run.Stack).Apply(verdict);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
@@ -86,27 +61,6 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
                 Message = $"stack {run.Stack} was removed meanwhile"
             };
         }
-    }
-
-    private Rights RightsOnStack => new Rights([new Grant { Stack = run.Stack, Role = UserRole.Deployer }]);
-
-    private string HideOthers(string text) => new ForeignNames(parts.State, RightsOnStack).Hide(text);
-
-    // The rollback has the rights of the run, so it cannot bring back what a withdrawn permit forbids.
-    private Caller CreateCaller()
-    {
-        var login = parts.State.Accounts.Logins.GetValueOrDefault(run.Login)
-            ?? throw Refusals.Denied("the token of the run was revoked");
-        var caller = new Caller(null, "", false, new IPEndPoint(IPAddress.None, 0))
-        {
-            Login = login, Rights = RightsOnStack, Stack = run.Stack,
-        };
-        var record = new AuditRecord
-        {
-            AtMs = parts.NowMs, User = caller.Name, Login = login.Id, Method = "Api/RevertStack", Stack = run.Stack,
-            Action = $"roll back stack {run.Stack}", TokenMadeBy = login.CreatedBy, Origin = login.Run,
-        };
-        return caller with { Actor = new Actor(caller.Actor) { Call = record } };
     }
 
     private static EndGitRun Failure(string message) => new EndGitRun { State = GitRunState.Failed, Message = message };

@@ -18,7 +18,10 @@ internal sealed record ResolvedStack(
     /// <summary>The objects that the client has sent, if they are not the whole stack.</summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
 
-    public bool Reverts { get; init; }
+    /// <summary>Null unless the stack returns to an earlier apply.</summary>
+    public ReturnPlan? Return { get; init; }
+
+    public bool Reverts => Return is not null;
 
     /// <summary>For a rollback: the commit of the apply to which the stack returns.</summary>
     public GitOrigin? EarlierOrigin { get; init; }

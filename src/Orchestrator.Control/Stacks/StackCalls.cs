@@ -90,39 +90,33 @@ internal sealed class StackCalls(
         return new() { Files = stack.Files };
     }
 
-    public Task<ApplyStackResponse> RevertAsync(
-        RevertStackRequest request, Caller caller, CancellationToken cancellation) =>
-        RevertAsync(request, new Consent(request.Accept, request.Asks), caller, cancellation);
-
     public async Task<ApplyStackResponse> RevertAsync(
-        RevertStackRequest request, Consent consent, Caller caller, CancellationToken cancellation)
+        RevertStackRequest request, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
-        var apply = (request.Number == 0 ? EarlierApplies.FindPrevious(applies)
-            : applies.LastOrDefault(a => a.Number == request.Number)) ?? throw Refusals.NotFound(
-                $"stack {request.Stack} has no {(request.Number == 0 ? "earlier apply" : $"apply {request.Number}")}; "
-                + $"`orc stack history {request.Stack}` lists those that are kept");
-        if (request.Number == 0 && GitRuns.HasFailed(state, apply))
-            throw Refusals.Precondition(
-                $"apply {apply.Number} has failed, and stack {request.Stack} was rolled back already; choose an apply "
-                + $"from `orc stack history {request.Stack}`, and name it with --to");
+        var (state, consent) = (store.State, new Consent(request.Accept, request.Asks));
+        var apply = FindTarget(state, request);
+        var plan = new WayBack(state, apply) { OpensRoutes = request.OpensRoutes }.Plan();
+        var stack = ResolveReturn(state, apply, plan, caller) with { Consent = consent };
+        return await CommitAsync(stack, request.RequestId, caller, cancellation);
+    }
+
+    /// <summary>Checks a way back with the rights of the caller.</summary>
+    public ResolvedStack ResolveReturn(ClusterState state, StackApply apply, ReturnPlan plan, Caller caller)
+    {
         caller.Actor.Call?.Action += $" to apply {apply.Number}";
-        var (spec, confinement) = (EarlierApplies.Restore(state, apply), resolver.Confine(caller, state));
+        var (spec, confinement) = (plan.Spec, resolver.Confine(caller, state));
         var shared = confinement.FindSharedPaths(spec);
         PrivateFiles.Move(
             spec, path => confinement.MayReadOnNodes(path) || shared.Contains(path), confinement.FindUntouched(spec));
         confinement.Check(spec);
         StackResolver.Validate(spec, state);
-        var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec))
-            .Concat(EarlierApplies.FindOpenedRoutes(state, spec));
         var stack = new ResolvedStack(spec, state, [], new())
         {
-            Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,
+            Return = plan, EarlierOrigin = apply.Origin, TextVersion = apply.TextVersion,
         };
-        stack = stack.Remark(FindingKind.Rollback, warnings)
+        return stack.Remark(FindingKind.Rollback, plan.Notes)
             .Remark(FindingKind.GitSource, GitRuns.FindComing(state, spec.Name));
-        return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
 
     public async Task<RemoveStackResponse> RemoveAsync(
@@ -193,6 +187,25 @@ internal sealed class StackCalls(
         };
     }
 
+    private static StackApply FindTarget(ClusterState state, RevertStackRequest request)
+    {
+        var (applies, history) = (AppliesOf(state, request.Stack), $"`orc stack history {request.Stack}`");
+        if (request.Number != 0)
+            return applies.LastOrDefault(apply => apply.Number == request.Number) ?? throw Refusals.NotFound(
+                $"stack {request.Stack} has no apply {request.Number}; {history} lists those that are kept");
+        var target = EarlierApplies.FindLastUp(state, applies) ?? EarlierApplies.FindWhileDown(state, applies);
+        var failed = applies.SkipLast(1).LastOrDefault(apply => EarlierApplies.HasFailed(state, apply));
+        var isBack = failed is not null && failed.Number == applies[^2].Number && failed != target
+            && applies.Any(apply => apply.Number < failed.Number && apply.Spec.Equals(applies[^1].Spec));
+        if (failed is null || (target is not null && !isBack))
+            return target ?? throw Refusals.NotFound(
+                $"stack {request.Stack} has no earlier apply; {history} lists those that are kept");
+        var problem = isBack ? "was rolled back already" : "has no earlier apply that was up";
+        throw Refusals.Precondition(
+            $"apply {failed.Number} has failed, and stack {request.Stack} {problem}; choose an apply from {history}, "
+            + "and name it with --to");
+    }
+
     private static PutStack PutOf(ResolvedStack stack, Caller caller)
     {
         var put = new PutStack
@@ -208,6 +221,8 @@ internal sealed class StackCalls(
             (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);
         if (stack is { State.FormatLevel: >= FormatLevel.Fourth, ExpectedEdit: { } expected })
             put.ExpectedEdit = expected;
+        if (stack is { State.FormatLevel: >= FormatLevel.Sixth, Return: { } plan })
+            put.MergeFrom(new PutStack { SkippedJobs = { plan.SkippedJobs }, IsPartial = plan.IsPartial });
         return put;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         && !state.Nodes.Values.Any(node => NodeRules.Suits(service.Spec, node, state.Cluster));
 
     // A global service may still serve on nodes that its constraints forbid, for which it has no slots.
-    private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
+    private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0 && service.Rollout?.Skipped != true
         && (_asked.Count > 0 || ServiceCounts.Serving(state, service) == 0)
         && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null || IsReachedInVain);
 

@@ -48,7 +48,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "preview", "A preview differs from its file, or lacks something of its parent.");
 
     public static readonly FindingKind Rollback = Note(
-        "rollback", "A rollback returns to a failed version, keeps a secret, or opens a route.");
+        "rollback", "A rollback returns to a failed version, or keeps a secret or a protection.");
 
     public static readonly FindingKind GitSource = Note(
         "git-source", "A Git source will replace the change.");

@@ -106,7 +106,7 @@ internal sealed partial class ServiceRound(
     {
         foreach (var replica in view.Up.FindAll(r => !IsOnlyAttemptOfNode(r)))
             view.Shut(replica);
-        var isNeeded = HasDoneItsWork(view) || MayReturn(view)
+        var isNeeded = HasDoneItsWork(view) || MayReturn(view) || service is { Removing: false, Rollout.Skipped: true }
             || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));
         view.RemoveEnded(keep: isNeeded ? 1 : 0);
         return view.Going.Count;

@@ -48,11 +48,6 @@ public static class GitRuns
         source.Runs.LastOrDefault(run => run.Stack == stack && run.AppliedRevision > 0) is { } last
         && last.HasLeftFailure() ? last : null;
 
-    /// <summary>True if a source has made the apply, and has rolled it back after its failure.</summary>
-    public static bool HasFailed(ClusterState state, StackApply apply) => apply.Origin is { } origin
-        && state.Sources.GetValueOrDefault(origin.Source)?.FindRun(origin.Run) is { RolledBack: true } run
-        && run.AppliedRevision == apply.Revision;
-
     /// <summary>Returns the digests that a spec has, by <see cref="KeyOf"/>.</summary>
     public static Dictionary<string, string> DigestsIn(IEnumerable<ServiceSpec> services) => services
         .Where(service => service.Container.ImageDigest.Length > 0)

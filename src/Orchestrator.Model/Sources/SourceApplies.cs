@@ -27,7 +27,7 @@ internal static class SourceApplies
         else if (origin.Source != known.Name || edit.Source.FindRun(origin.Run) is not { } run
             || run.State != GitRunState.Deploying || operation.PutStack is not { } put)
             return Refuse.Forbidden($"this run may not change stack {name}");
-        else if ((put.Reverts ? NoteRollback(edit, run) : NoteApply(edit, run, put.Spec)) is { } refusal)
+        else if ((put.Reverts ? NoteRollback(edit, run, put) : NoteApply(edit, run, put.Spec)) is { } refusal)
             return refusal;
         return edit.Save();
     }
@@ -142,11 +142,11 @@ internal static class SourceApplies
         edit.Draft.Level >= FormatLevel.Fifth && run.Stack == last.Stack && run.AppliedRevision == last.Revision
         && run.HasLeftFailure() && run.EarlierApply > 0);
 
-    private static Refusal? NoteRollback(SourceEdit edit, GitRun run)
+    private static Refusal? NoteRollback(SourceEdit edit, GitRun run, PutStack put)
     {
         if (!SourceSteps.MayRollBack(edit.Source, run, edit.Draft.Histories.GetValueOrDefault(run.Stack)))
             return Refuse.Conflict($"somebody has changed stack {run.Stack} meanwhile");
-        run.RolledBack = true;
+        (run.RolledBack, run.RolledBackPartly) = (true, put.IsPartial);
         edit.Source.FindStack(run.Stack)!.HeldBy = run.EndedHold;
         return null;
     }

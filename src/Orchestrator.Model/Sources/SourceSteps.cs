@@ -39,6 +39,8 @@ public static class SourceSteps
             where source.Settings.RepairsDrift && source.FindStack(drift.Stack) is { HeldBy: "" }
             let last = source.LastRunOf(drift.Stack)
             where last is not null && last.HasEnded() && source.FindLeftFailure(drift.Stack) is null
+            where source.Runs.LastOrDefault(run => run.Stack == drift.Stack && run.AppliedRevision > 0)
+                is not { RolledBackPartly: true }
             where !last.IsRepair
                 || (last.State != GitRunState.Failed && Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs)
             select new GitRun { Stack = drift.Stack, IsRepair = true };

@@ -1,6 +1,5 @@
-using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -19,10 +18,26 @@ public static class EarlierApplies
             },
         ];
 
-    /// <summary>Returns the apply to which a plain rollback returns. An edit that has changed only the text, such as a
-    /// comment, leaves nothing to roll back.</summary>
-    public static StackApply? FindPrevious(IReadOnlyList<StackApply> applies) => applies.SkipLast(1)
-        .LastOrDefault(apply => apply.TextVersion.Length == 0 || !apply.Spec.Equals(applies[^1].Spec));
+    /// <summary>Returns the newest apply before the last one that was up, or null.</summary>
+    public static StackApply? FindLastUp(ClusterState state, IReadOnlyList<StackApply> applies) =>
+        Before(applies).LastOrDefault(apply => !HasFailed(state, apply));
+
+    /// <summary>Returns the apply before the last one if that is not up either, because nothing can then be lost.
+    /// </summary>
+    public static StackApply? FindWhileDown(ClusterState state, IReadOnlyList<StackApply> applies) =>
+        applies[^1].Spec.Services.Select(spec => ServiceIds.Of(applies[^1].Stack, spec.Name))
+            .All(id => state.Services.GetValueOrDefault(id) is { } service && Rollouts.HasProvedItself(service))
+            ? null : Before(applies).LastOrDefault();
+
+    /// <summary>Returns whether a return to the apply would start something that never came up.</summary>
+    public static bool HasFailed(ClusterState state, StackApply apply) => WasRolledBackBySource(state, apply)
+        || apply.Spec.Services.Any(spec =>
+            state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
+            && (WasNeverGood(service, spec) || HasNoNode(state, service, spec)));
+
+    /// <summary>Returns the names of the services that the second spec adds or edits.</summary>
+    public static List<string> FindChanged(StackSpec before, StackSpec after) =>
+        [.. after.Services.Except(before.Services).Select(service => service.Name)];
 
     /// <summary>Returns the applies with their differences in place of their specs.</summary>
     public static IEnumerable<StackApply> Describe(IReadOnlyList<StackApply> applies) => applies.Select((apply, i) =>
@@ -31,19 +46,6 @@ public static class EarlierApplies
             Spec = null,
             Changes = { i > 0 || apply.Number == 1 ? Compare(i > 0 ? applies[i - 1].Spec : new(), apply.Spec) : [] },
         });
-
-    /// <summary>Returns the spec by which a stack returns to an apply. Routes keep their present certificates and
-    /// users, as in the rollback of one service.</summary>
-    public static StackSpec Restore(ClusterState state, StackApply apply)
-    {
-        var spec = UpdateRecords.Refresh(apply.Spec.Clone(), state.Services.GetValueOrDefault, reverts: true);
-        foreach (var (index, service) in spec.Services.Index().ToList())
-            if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { } current)
-                spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, KeepScale(state, current, service));
-        KeepRouteSecrets(state, spec);
-        KeptVolumes.Resolve(state, spec);
-        return spec;
-    }
 
     /// <summary>Warns of each version that a return to the apply would bring back after its rollback.</summary>
     public static IEnumerable<string> FindRolledBack(ClusterState state, StackApply apply) =>
@@ -56,49 +58,26 @@ public static class EarlierApplies
             .Select(later => later.Version).Append(service.Version).ElementAt(1) < version.Version
         select $"service {spec.Name} returns to version {version.Version}, which was rolled back after this apply";
 
-    /// <summary>Warns of each secret whose earlier content the routes do not get back.</summary>
-    public static IEnumerable<string> FindKeptSecrets(StackApply apply, StackSpec restored) =>
-        RouteSecretsOf(restored).Except(RouteSecretsOf(apply.Spec)).Select(secret =>
-            $"the routes keep the present content of secret {secret.Name}; only an apply changes their users");
+    // An edit that has changed only the text, such as a comment, leaves nothing to roll back.
+    private static IEnumerable<StackApply> Before(IReadOnlyList<StackApply> applies) => applies.SkipLast(1)
+        .Where(apply => apply.TextVersion.Length == 0 || !apply.Spec.Equals(applies[^1].Spec));
 
-    /// <summary>Warns of each protection that a route loses. It is not kept, because a wrong one may be the reason for
-    /// the rollback.</summary>
-    public static IEnumerable<string> FindOpenedRoutes(ClusterState state, StackSpec restored) =>
-        from route in restored.Services.SelectMany(service => service.Http)
-        from present in state.Stacks[restored.Name].Spec.Services.SelectMany(service => service.Http)
-        where HttpRoutes.Name(present) == HttpRoutes.Name(route)
-        from key in ProtectionsOf(present).Except(ProtectionsOf(route))
-        select $"the route {HttpRoutes.Name(route)} loses its {key}, which a later apply has added";
+    private static bool WasRolledBackBySource(ClusterState state, StackApply apply) => apply.Origin is { } origin
+        && state.Sources.GetValueOrDefault(origin.Source)?.Runs.Any(run =>
+            run.Number == origin.Run && run.RolledBack && run.AppliedRevision == apply.Revision) == true;
 
-    private static IEnumerable<string> ProtectionsOf(HttpRoute route)
+    // A version that the service no longer keeps counts as good, and one that it still runs is not started.
+    private static bool WasNeverGood(Service service, ServiceSpec spec)
     {
-        if (route.Options?.Allow.Count > 0)
-            yield return "allow";
-        if (route.Options?.BasicAuth is not null)
-            yield return "basic_auth";
-        if (route.Options?.ForwardAuth is not null)
-            yield return "forward_auth";
+        bool IsSame(ServiceSpec known) => !SpecDifference.ReplacesReplicas(known.WithoutDemands(), spec);
+        return !IsSame(service.Spec) && service.History.Where(version => IsSame(version.Spec)).ToList() is [_, ..] all
+            && !all.Exists(version => version.Good);
     }
 
-    private static IEnumerable<RouteSecret> RouteSecretsOf(StackSpec spec) =>
-        spec.Services.SelectMany(service => service.Http).SelectMany(route => route.OptionSecrets());
-
-    // The plan would otherwise announce a content that nobody gets.
-    private static void KeepRouteSecrets(ClusterState state, StackSpec spec)
-    {
-        var used = spec.Services.SelectMany(SecretUsers.VersionsIn).ToHashSet();
-        var present = state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Secrets ?? [];
-        foreach (var (index, old) in spec.Secrets.Index().Where(each => !used.Contains(each.Item.Version)).ToList())
-            if (present.FirstOrDefault(now => (now.Kind, now.Name) == (old.Kind, old.Name)) is { } kept
-                && used.Contains(kept.Version))
-                spec.Secrets[index] = kept.Clone();
-    }
-
-    // A number that no apply has set comes from scaling, which the rollback must not undo.
-    private static ServiceSpec KeepScale(ClusterState state, Service current, ServiceSpec earlier) =>
-        state.Stacks.GetValueOrDefault(current.Stack) is { } stack && Of(state, stack) is [.., var last]
-        && last.Spec.Services.Any(applied => applied.Name == current.Name && applied.Replicas != current.Spec.Replicas)
-            ? Services.ReturnedSpecs.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
+    // A constraint makes no version, so only the nodes tell whether it can work.
+    private static bool HasNoNode(ClusterState state, Service service, ServiceSpec spec) =>
+        spec.Constraints.Count > 0 && !FormerConstraints.AreMet(state, spec.Constraints)
+        && (service.FormerConstraints is not null || !spec.Constraints.Equals(service.Spec.Constraints));
 
     private static IEnumerable<string> Compare(StackSpec before, StackSpec after)
     {

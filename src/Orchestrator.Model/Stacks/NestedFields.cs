@@ -60,6 +60,7 @@ internal static class NestedFields
         ("x-orc-canary-traffic", Percent(policy.CanaryPercent)), ("x-orc-blue-green", policy.BlueGreen ? "true" : ""),
         ("x-orc-promote", policy.ManualPromotion ? "manual" : ""),
         ("x-orc-keep-old", policy.HasKeepOldMs ? TimeOrZero(policy.KeepOldMs) : ""),
+        ("x-orc-run-again", policy.RunsAgain ? "true" : ""),
     ];
 
     private static Setting[] Restart(RestartPolicy policy) =>

@@ -54,6 +54,7 @@ internal static class StackChanges
         UpdateRecords.Inherit(draft, spec, former?.Name ?? spec.Name);
         UpdateRecords.NoteRevert(draft, reverted);
         Rollouts.NoteUndone(draft, reverted);
+        SkipJobs(draft, put);
         Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
         PreviewChanges.ReleaseCertificates(draft, known);
@@ -105,6 +106,13 @@ internal static class StackChanges
     private static Dictionary<string, string> KeepDockerSpecs(Stack? known, PutStack put) => put.DockerSpecs
         .UnionBy(put.Parts.Count > 0 ? known?.DockerSpecs ?? [] : [], sent => sent.Key)
         .IntersectBy(put.Spec.Services.Select(service => service.Name), sent => sent.Key).ToDictionary();
+
+    private static void SkipJobs(Draft draft, PutStack put)
+    {
+        foreach (var name in put.SkippedJobs)
+            if (draft.Service(ServiceIds.Of(put.Spec.Name, name)) is { Rollout: { } rollout } job)
+                draft.Put(new Service(job) { Rollout = new Rollout(rollout) { Skipped = true } });
+    }
 
     private static List<Service> ServicesOf(Draft draft, string stack) => draft.Services.Where(s => s.Stack == stack).ToList();
 

@@ -8,12 +8,14 @@ public sealed class AskedSlots
     private readonly SortedDictionary<int, Node>? _nodes;
 
     /// <param name="service">The service. It gets no slots while it is stopped, asleep or being removed. Nor does a job
-    /// with a schedule, because each of its runs is a service with slots of its own.</param>
+    /// with a schedule, because each of its runs is a service with slots of its own, or a job that a rollback has
+    /// skipped.</param>
     /// <param name="nodes">All nodes of the cluster.</param>
     /// <param name="cluster">The cluster's record. Constraints on node.role need its list of servers.</param>
     internal AskedSlots(Service service, IEnumerable<Node> nodes, Cluster? cluster)
     {
-        var isEmpty = service.Removing || service.Stopped || service.IsAsleep() || service.Spec.IsScheduled();
+        var isEmpty = service.Removing || service.Stopped || service.IsAsleep() || service.Spec.IsScheduled()
+            || service.Rollout?.Skipped == true;
         if (service.Spec.Mode == ServiceMode.Global && !isEmpty)
             _nodes = new(nodes.Where(n => MayRun(service, n, cluster)).ToDictionary(SlotOf));
         Count = isEmpty ? 0 : _nodes?.Count ?? service.Spec.Replicas;

@@ -12,6 +12,9 @@ public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
     /// these have their limits, whatever their rollouts wait for.</summary>
     public IReadOnlyCollection<string>? Demanded { get; init; }
 
+    /// <summary>The names of the only services that count, or null if all do.</summary>
+    public IReadOnlyCollection<string>? Judged { get; init; }
+
     public ServiceSpec? SpecOf(string service) => Spec?.Services.FirstOrDefault(s => s.Name == service);
 
     /// <summary>Returns the version that this change gave the service, if the service has another version by now, for

@@ -45,7 +45,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change)
             ?? AfterData(Of(s, stack, waiting, change), waiting, change))
             .Concat(ReplacedVersion.Removed(stack, change)).OrderBy(s => s.Name, StringComparer.Ordinal).ToList();
-        return AfterJobs(found, all);
+        return AfterJobs(found, all).FindAll(service => change.Judged?.Contains(service.Name) != false);
     }
 
     public string Describe(bool withDetail) =>
@@ -64,7 +64,10 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         if (status.Blocked && !service.IsAsleep())
             return new ServiceProgress(
                 service.Name, 0, status.Asked, waiting.IsLong ? Outcome.Failed : Outcome.Waiting,
-                FormerConstraints.Describe(service.Spec), null) { Serving = status.Serving };
+                FormerConstraints.Describe(service.Spec), null)
+            {
+                Serving = status.Serving,
+            };
         if (status.OldLimits > 0)
             return LimitProgress.Of(status, replicas, waiting, change);
         // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.

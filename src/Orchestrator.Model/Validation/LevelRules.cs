@@ -44,7 +44,10 @@ public static class LevelRules
         (level < FormatLevel.Second ? Parts(spec) : []).Concat(level < FormatLevel.Third ? ThirdParts(spec) : [])
             .Concat(level < FormatLevel.Fourth ? FourthParts(spec) : [])
             .Concat(level < FormatLevel.Fifth && LeavesOutBackups(spec) ? ["x-orc-backup"] : [])
+            .Concat(level < FormatLevel.Sixth && spec.Services.Any(RunsAgain) ? ["x-orc-run-again"] : [])
             .Distinct(StringComparer.Ordinal).Select(TooEarly);
+
+    private static bool RunsAgain(ServiceSpec service) => service.Rollback?.RunsAgain == true;
 
     private static bool LeavesOutBackups(StackSpec spec) => spec.Volumes.Any(volume => volume.NoBackup)
         || spec.Services.Any(service => service.Container?.Mounts.Any(mount => mount.NoBackup) == true);

@@ -10,7 +10,7 @@ using Orchestrator.Transport;
 namespace Orchestrator.Tests.Control.Sources;
 
 /// <summary>A node whose repository is a list of compose files, so that a test can stop a run at an exact point. It
-/// applies with the token of the order, and its replicas run at once.</summary>
+/// applies with the token of the order, and its replicas run at once, or fail with the command "crash".</summary>
 internal sealed class ScriptedGitNode : IAsyncDisposable
 {
     public const string HostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
@@ -79,11 +79,13 @@ internal sealed class ScriptedGitNode : IAsyncDisposable
             if (agent.Last.OpenStream is { } open)
                 _ = AnswerAsync(agent, open);
             foreach (var put in agent.Last.Assignments?.Put ?? [])
-                await agent.ReportAsync(
-                    put.Desired == DesiredState.DesiredRunning ? ReplicaState.Running : ReplicaState.Shutdown,
-                    put.ReplicaId);
+                await agent.ReportAsync(StateOf(put), put.ReplicaId);
         }
     }
+
+    private static ReplicaState StateOf(Assignment put) =>
+        put.Desired != DesiredState.DesiredRunning ? ReplicaState.Shutdown
+        : put.Spec.Container.Command is ["crash"] ? ReplicaState.Failed : ReplicaState.Running;
 
     private async Task AnswerAsync(FakeAgent agent, OpenStream open)
     {

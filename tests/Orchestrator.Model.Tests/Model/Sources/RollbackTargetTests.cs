@@ -32,7 +32,7 @@ public sealed class RollbackTargetTests
         Assert.Null(_git.Apply(login, Shop(image)));
 
         var target = _git.State.Histories["shop"].Applies.Single(apply => apply.Number == _git.Last().EarlierApply);
-        Assert.Null(_git.Apply(login, EarlierApplies.Restore(_git.State, target), reverts: true));
+        Assert.Null(_git.Apply(login, new WayBack(_git.State, target).Plan().Spec, reverts: true));
 
         Assert.Equal(("good", "cluster:running"), (Image, target.User));
     }

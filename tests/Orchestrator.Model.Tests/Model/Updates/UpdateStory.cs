@@ -25,6 +25,8 @@ internal sealed class UpdateStory
 
     public Service this[string name] => Cluster.State.Services[$"shop/{name}"];
 
+    public IReadOnlyList<StackApply> Applies => Cluster.State.Histories["shop"].Applies;
+
     public IEnumerable<Finding> Findings => WorkloadChecks.Of(Cluster.State, Cluster.NowMs);
 
     public static ServiceSpec Followed(string name, string digest = "a", string window = "") =>
@@ -70,7 +72,7 @@ internal sealed class UpdateStory
 
     public void Apply(params ServiceSpec[] services)
     {
-        Cluster.Do(Put(Specs.Stack("shop", services)));
+        Cluster.Do(Put(Specs.Stack("shop", services).WithItsVolumes()));
         Cluster.Settle(2000);
     }
 
@@ -79,10 +81,12 @@ internal sealed class UpdateStory
         SteerRollout = new SteerRollout { ServiceId = Web.Id, Verb = RolloutVerb.RolloutUndo },
     }).Refusal;
 
-    public void Revert(int number)
+    public void Revert(int number) => Revert(new WayBack(Cluster.State, Applies[number - 1]).Plan());
+
+    public void Revert(ReturnPlan plan)
     {
-        var put = Put(EarlierApplies.Restore(Cluster.State, Cluster.State.Histories["shop"].Applies[number - 1]));
-        put.PutStack.Reverts = true;
+        var put = Put(plan.Spec);
+        put.PutStack.MergeFrom(new PutStack { Reverts = true, SkippedJobs = { plan.SkippedJobs } });
         Cluster.Do(put);
         Cluster.Settle(2000);
     }

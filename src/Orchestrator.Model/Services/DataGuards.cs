@@ -1,0 +1,47 @@
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Services;
+
+/// <summary>Finds the two ways in which going back touches data: an earlier job runs, or an earlier program gets data
+/// that a later one has served. The cluster does neither by itself, and asks a person.</summary>
+internal static class DataGuards
+{
+    /// <summary>Returns whether another version of the service would do its work again, although its file does not
+    /// allow that for a rollback. Only an ended replica tells a job from a server with <c>restart: no</c>.</summary>
+    public static bool WouldRunJob(ClusterState state, Service service) => IsGuardedJob(service.Spec)
+        && (ReplicaLimits.RunsToItsEnd(state, service) || service.Rollout?.Skipped == true
+            || (service.Spec.Ports.Count + service.Spec.Http.Count == 0 && state.ReplicasOf(service.Id).All.Any(
+                replica => replica.Desired == DesiredState.DesiredRunning && replica.State() == ReplicaState.Complete)));
+
+    /// <summary>The same for a service that a rollback creates anew.</summary>
+    public static bool WouldRunJob(ServiceSpec spec, IEnumerable<ServiceSpec> stack) => IsGuardedJob(spec)
+        && (spec.Job is not null || stack.Any(new Service { Name = spec.Name }.IsStepOf));
+
+    /// <summary>Returns whether the earlier spec has another program for data that this version has served, although
+    /// its file does not allow that.</summary>
+    public static bool WouldDowngrade(ClusterState state, Service service, ServiceSpec earlier) =>
+        IsGuardedProgram(state, service, earlier) && HasServed(state, service);
+
+    /// <summary>The same, but also true while the version starts, because it may be converting its data.</summary>
+    public static bool MayDowngrade(ClusterState state, Service service, ServiceSpec earlier) =>
+        IsGuardedProgram(state, service, earlier)
+        && (HasServed(state, service) || ReplicasOf(state, service).Any(replica => replica.RunningMs > 0));
+
+    private static bool IsGuardedJob(ServiceSpec spec) =>
+        spec.IsJob() && !spec.IsScheduled() && spec.Rollback?.RunsAgain != true;
+
+    private static bool IsGuardedProgram(ClusterState state, Service service, ServiceSpec earlier) =>
+        service.Spec.WritesData() && service.Spec.Update?.FailureAction != FailureAction.Rollback
+        && SpecDifference.PinnedImage(service.Spec.Container) != SpecDifference.PinnedImage(earlier.Container)
+        && !ReplicaLimits.RunsToItsEnd(state, service) && !PreviewNames.IsPreview(service.Stack);
+
+    // A program that crashes at each start also runs for a moment.
+    private static bool HasServed(ClusterState state, Service service) =>
+        !service.IsUnderWay() || service.Rollout.Good || ReplicasOf(state, service).Any(replica =>
+            replica.Observed.Health == Health.Healthy || (replica.IsServing() && replica.FailuresInRow == 0));
+
+    private static IEnumerable<Replica> ReplicasOf(ClusterState state, Service service) =>
+        state.ReplicasOf(service.Id).All.Where(replica => replica.SpecRevision == service.SpecRevision);
+}

@@ -1,0 +1,10 @@
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>The way by which a stack returns to an earlier apply.</summary>
+/// <param name="SkippedJobs">The jobs that get their earlier spec, and count as done.</param>
+/// <param name="Notes">Tells users what does not go back.</param>
+public sealed record ReturnPlan(StackSpec Spec, IReadOnlyList<string> SkippedJobs, IReadOnlyList<string> Notes)
+{
+    /// <summary>True if an apply of the earlier files would still change a program or open a route.</summary>
+    public bool IsPartial { get; init; }
+}
