@@ -1,4 +1,5 @@
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -7,7 +8,7 @@ namespace Orchestrator.Model.Checks;
 /// <summary>Keeps the questions visible that nobody has answered, for as long as they are true.</summary>
 public static class OpenQuestions
 {
-    private const long TrashMs = 24 * 60 * 60 * 1000;
+    private const long DayMs = 24 * 60 * 60 * 1000;
 
     /// <summary>Returns the operations that record the questions of a change.</summary>
     public static IEnumerable<Operation> Record(
@@ -28,6 +29,7 @@ public static class OpenQuestions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
         let shown = OfAnonymousVolume(state, service, question) ?? OfSharedPath(state, service, question)
             ?? OfUnsetVariable(stack, question) ?? OfDeletedFiles(question, nowMs)
+            ?? OfRollback(service, question, nowMs)
         where shown is not null
         select new Finding(shown) { Subject = question.Kind, Stack = stack.Name, About = question.Subject };
 
@@ -76,12 +78,26 @@ public static class OpenQuestions
 
     private static Finding? OfDeletedFiles(OpenQuestion question, long nowMs)
     {
-        if (question.Kind != FindingKind.DeletedFiles.Name || nowMs - question.AtMs >= TrashMs)
+        if (question.Kind != FindingKind.DeletedFiles.Name || nowMs - question.AtMs >= DayMs)
             return null;
         return new Finding
         {
             Problem = $"an apply has deleted files in {question.Subject} that another user had sent",
             Remedy = $"they stay for a day, and orc volume replaced {question.Subject} lists them",
+        };
+    }
+
+    // Nobody can see whether the data has suffered, so the question ends after a day, or with the next image.
+    private static Finding? OfRollback(Service? service, OpenQuestion question, long nowMs)
+    {
+        var isJob = question.Kind == FindingKind.EarlierJob.Name;
+        if ((!isJob && question.Kind != FindingKind.EarlierProgram.Name) || nowMs - question.AtMs >= DayMs
+            || service is null || SpecDifference.PinnedImage(service.Spec.Container) != question.Subject)
+            return null;
+        return new Finding
+        {
+            Problem = $"a rollback has started the earlier {(isJob ? "job" : "image of")} {service.Id} on later data",
+            Remedy = $"check its data, and read orc logs --all {service.Id}",
         };
     }
 }

@@ -68,6 +68,13 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "deleted-files", RiskKind.DeletedFiles,
         "An apply deletes project files that another user has sent. They stay for a day.");
 
+    public static readonly FindingKind EarlierJob = Question(
+        "earlier-job", RiskKind.EarlierJob, "A rollback runs the earlier version of a job, such as a migration.");
+
+    public static readonly FindingKind EarlierProgram = Question(
+        "earlier-program", RiskKind.EarlierProgram,
+        "A rollback starts an earlier image on data that a later one has served.");
+
     public static readonly FindingKind OtherData = Risk(
         "other-data", RiskKind.OtherData,
         "A mount gets other, older or empty data, or a database starts away from its anonymous volume.");

@@ -199,7 +199,9 @@ internal sealed class RolloutProgress
         && _service.Rollout is { Promoted: false, RolledBack: 0 } && _service.History.Count > 0;
 
     private bool HasCanaries(List<SlotView> views) =>
-        views.Count(v => v.Up.Exists(IsCurrent)) >= _policy.Canary && views.TrueForAll(v => !v.Up.Exists(IsCurrent) || v.Up.Exists(r => IsCurrent(r) && r.IsServing() && _proof.IsWatched(r)));
+        views.Count(v => v.Up.Exists(IsCurrent)) >= _policy.Canary
+        && views.TrueForAll(v => !v.Up.Exists(IsCurrent)
+            || v.Up.Exists(r => IsCurrent(r) && r.IsServing() && _proof.IsWatched(r)));
 
     /// <summary>Returns whether the rollout has reached the slot: its old replica is stopping, or its newest replica
     /// has the current spec.</summary>
@@ -209,7 +211,10 @@ internal sealed class RolloutProgress
     private string? Obstacle(ServiceVersion good) =>
         Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
         ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good)
-        ?? MountChecks.FindObstacle(_round.State, _service, good.Spec);
+        ?? MountChecks.FindObstacle(_round.State, _service, good.Spec) ?? FindDowngrade(good);
+
+    private string? FindDowngrade(ServiceVersion good) => !DataGuards.WouldDowngrade(_round.State, _service, good.Spec)
+        ? null : $"version {_service.Version} has served on its data; `orc rollout undo {_service.Id}` lets you decide";
 
     private string? MissingPermit(ServiceVersion good) =>
         _service.Rollout is { Confined: true }

@@ -107,9 +107,11 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// <returns>The service as it is afterwards, for further decisions.</returns>
     public Service RollBack(Service service, string reason)
     {
-        _operations.Add(new() { SetRollout = new() { ServiceId = service.Id, SpecRevision = service.SpecRevision, Message = reason, RollsBack = true } });
+        var rollback = DataGuards.RollBack(state, service, reason);
+        _operations.Add(new Operation { SetRollout = rollback });
         var next = service.Clone();
         Rollouts.Return(next, Rollouts.LastGood(next)!, reason, nowMs, state.FormatLevel);
+        next.Rollout.Skipped = rollback.SkippedJobs.Contains(service.Id);
         _rolledBack[service.Id] = next.SpecRevision;
         return next;
     }

@@ -8,12 +8,29 @@ namespace Orchestrator.Model.Services;
 /// that a later one has served. The cluster does neither by itself, and asks a person.</summary>
 internal static class DataGuards
 {
+    /// <summary>Returns the operation by which the cluster takes back the version of one service.</summary>
+    public static SetRollout RollBack(ClusterState state, Service service, string reason)
+    {
+        var steps = StartSteps.Of(service.Spec)
+            .Select(name => state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, name))).OfType<Service>()
+            .Where(step => step.SpecRevision == service.SpecRevision
+                && ReplicasOf(state, step).Any(replica => replica.State() == ReplicaState.Complete));
+        var jobs = steps.Prepend(service)
+            .Where(job => state.FormatLevel >= FormatLevel.Sixth && WouldRunJob(state, job));
+        return new SetRollout
+        {
+            ServiceId = service.Id, SpecRevision = service.SpecRevision, Message = reason, RollsBack = true,
+            SkippedJobs = { jobs.Select(job => job.Id) },
+        };
+    }
+
     /// <summary>Returns whether another version of the service would do its work again, although its file does not
     /// allow that for a rollback. Only an ended replica tells a job from a server with <c>restart: no</c>.</summary>
     public static bool WouldRunJob(ClusterState state, Service service) => IsGuardedJob(service.Spec)
         && (ReplicaLimits.RunsToItsEnd(state, service) || service.Rollout?.Skipped == true
             || (service.Spec.Ports.Count + service.Spec.Http.Count == 0 && state.ReplicasOf(service.Id).All.Any(
-                replica => replica.Desired == DesiredState.DesiredRunning && replica.State() == ReplicaState.Complete)));
+                replica => replica.Desired == DesiredState.DesiredRunning
+                    && replica.State() == ReplicaState.Complete)));
 
     /// <summary>The same for a service that a rollback creates anew.</summary>
     public static bool WouldRunJob(ServiceSpec spec, IEnumerable<ServiceSpec> stack) => IsGuardedJob(spec)

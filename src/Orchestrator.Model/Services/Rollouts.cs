@@ -145,6 +145,9 @@ internal static class Rollouts
         {
             if (TryReturn(draft, next, good, set.Message) is { } refusal)
                 return refusal;
+            next.Rollout.Skipped = set.SkippedJobs.Contains(service.Id);
+            foreach (var step in set.SkippedJobs.Where(id => id != service.Id).Select(draft.Service).OfType<Service>())
+                ReturnStep(draft, step.Clone());
         }
         else
             return Refuse.Conflict($"service {service.Id}: it has no good version to return to");
@@ -157,6 +160,15 @@ internal static class Rollouts
         if (service.IsUnderWay() && !next.IsUnderWay())
             draft.NoteUpdated(next);
         return null;
+    }
+
+    // The next apply of the earlier file would otherwise run the earlier step.
+    private static void ReturnStep(Draft draft, Service step)
+    {
+        if (LastGood(step) is not { } good || TryReturn(draft, step, good, "") is not null)
+            return;
+        step.Rollout!.Skipped = true;
+        draft.Put(step);
     }
 
     private static Refusal? TryReturn(

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Images;
-using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -32,23 +31,22 @@ public static class UpdateGroups
         },
     };
 
-    /// <summary>Returns the rollbacks of services that still have a digest which a peer of their update has left. A job
-    /// stays, because it would otherwise run again.</summary>
+    /// <summary>Returns the rollbacks of services that still have a digest which a peer of their update has left.
+    /// </summary>
     public static IEnumerable<Operation> FindRollbacks(ClusterState state) =>
         from service in state.Services.Values
         where state.FormatLevel >= FormatLevel.Fifth && service is { Removing: false, UpdateRecord.Updates.Count: > 0 }
         let update = service.UpdateRecord.Updates[^1]
         where HasNothingBut(service, update)
-        where service.Spec.IsScheduled() || !ReplicaLimits.RunsToItsEnd(state, service)
+        where MayReturn(state, service)
         from peer in UpdatePlan.ServicesOf(state, service.Stack).Where(other => HasLeft(other, update)).Take(1)
-        select new Operation
-        {
-            SetRollout = new SetRollout
-            {
-                ServiceId = service.Id, SpecRevision = service.SpecRevision, RollsBack = true,
-                Message = $"{peer.Name} was updated with it, and was rolled back",
-            },
-        };
+        let reason = $"{peer.Name} was updated with it, and was rolled back"
+        select new Operation { SetRollout = DataGuards.RollBack(state, service, reason) };
+
+    // A job that still runs may be half done. Servers below format level 6 would run its earlier version.
+    private static bool MayReturn(ClusterState state, Service service) => DataGuards.WouldRunJob(state, service)
+        ? state.FormatLevel >= FormatLevel.Sixth && !state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive())
+        : !DataGuards.MayDowngrade(state, service, Rollouts.LastGood(service)!.Spec);
 
     private static bool RunsImageOf(Service other, Service service) => other is { Removing: false, Run: null }
         && (other.Spec.Container.Image, other.Spec.Container.ImageDigest, other.Spec.Container.PullPolicy == "never")
