@@ -1,4 +1,5 @@
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 
@@ -58,18 +59,26 @@ public static class SourceSteps
             : $"an update of the image of {id} is under way; `orc rollout undo {id}` ends it";
     }
 
-    /// <summary>Returns the newer run that takes the place of one whose rollout is past its time, or null. A build has
-    /// no such time, because frequent commits would otherwise never be deployed.</summary>
+    /// <summary>Returns the newer run that takes the place of one whose rollout is past its time, or has taken a
+    /// service down. A build has no such time, because frequent commits would otherwise never be deployed.</summary>
     public static GitRun? FindSuccessor(ClusterState state, GitSource source, GitRun run, long nowMs)
     {
         if (run.AppliedRevision == 0 || source.Paused || state.Stacks.GetValueOrDefault(run.Stack) is not { } stack)
             return null;
         var limitMs = source.Settings.TimeoutMs > 0 ? source.Settings.TimeoutMs
             : (long)StackJudge.UsualLimit.TotalMilliseconds;
-        return nowMs - stack.UpdatedMs >= limitMs + VerdictGraceMs
-            && source.LastRunOf(run.Stack) is { State: GitRunState.Queued } next && next.Number > run.Number
+        return source.LastRunOf(run.Stack) is { State: GitRunState.Queued } next && next.Number > run.Number
+            && (nowMs - stack.UpdatedMs >= limitMs + VerdictGraceMs
+                || UpdateRecords.ServicesOf(state, run.Stack).Any(service => IsDownBy(run, state, service)))
                 ? next : null;
     }
+
+    // Each stop-first update of one replica serves nobody for a moment, so only a failure counts.
+    private static bool IsDownBy(GitRun run, ClusterState state, Service service) =>
+        service.SpecRevision == run.AppliedRevision && !ReplicaLimits.RunsToItsEnd(state, service)
+        && ServiceCounts.Serving(state, service) == 0 && state.ReplicasOf(service.Id).Slots.Values.Any(slot =>
+            slot.Newest is { } newest && newest.SpecRevision == service.SpecRevision && !service.Rests(slot.All)
+            && (newest.FailuresInRow > 0 || newest.HasNoPlace() || JobProgress.IsFailed(newest)));
 
     /// <summary>True if a failed run may return its stack to the earlier apply. A later step of a person wins.
     /// </summary>

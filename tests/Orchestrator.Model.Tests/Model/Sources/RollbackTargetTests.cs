@@ -68,6 +68,21 @@ public sealed class RollbackTargetTests
         Assert.StartsWith("run 3 is about to replace", Assert.Single(GitRuns.FindComing(_git.State, "shop")));
     }
 
+    [Theory, InlineData("bad", true), InlineData("next", false)]
+    public void A_correction_replaces_a_run_at_once_if_that_has_taken_a_service_down(string image, bool replaces)
+    {
+        _git.Push("shop=3");
+        Assert.Null(_git.Apply(_git.Begin(), Shop(image)));
+        var run = _git.Last();
+        _git.Push("shop=4");
+        var isReplaced = false;
+
+        for (var step = 0; step < 30; step++, _git.Cluster.Step())
+            isReplaced |= SourceSteps.FindSuccessor(_git.State, _git.Source, run, _git.Cluster.NowMs) is not null;
+
+        Assert.Equal(replaces, isReplaced);
+    }
+
     [Fact]
     public void A_second_undo_takes_the_first_one_back()
     {
