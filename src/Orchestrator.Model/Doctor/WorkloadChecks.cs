@@ -1,3 +1,4 @@
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Updates;
@@ -48,6 +49,13 @@ public static class WorkloadChecks
             {
                 Subject = "service", Problem = $"the update of {service.Id} has stopped: {rollout.Message}",
                 Remedy = $"apply a corrected file, or run orc rollout undo {service.Id}",
+                Stack = service.Stack, About = service.Id, Part = "rollout",
+            };
+        if (service.Rollout?.State == RolloutState.RolloutCanary && UpdateRecords.IsUpdating(service))
+            yield return new Finding
+            {
+                Subject = "service", Problem = $"the update of the image of {service.Id} waits for its promotion",
+                Remedy = $"run orc rollout promote {service.Id}, or orc rollout abort {service.Id}",
                 Stack = service.Stack, About = service.Id, Part = "rollout",
             };
         if (FindRolledBack(service) is { } failed

@@ -17,7 +17,7 @@ internal static class DependencyRestart
             if (draft.ReplicasOf(service.Id).All.Any(r => r.IsLive() && r.State() >= ReplicaState.Starting && r.SpecRevision == service.SpecRevision))
             {
                 var next = service.Clone();
-                Rollouts.Begin(next, next.Spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+                Rollouts.Restart(next, draft);
                 draft.Put(next);
             }
     }

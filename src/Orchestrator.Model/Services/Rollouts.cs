@@ -313,9 +313,13 @@ internal static class Rollouts
     private static string Kept(Service service) =>
         service.History.Count == 0 ? "" : $"; there are {string.Join(", ", service.History.Select(v => v.Version).Order())}";
 
-    private static Refusal? Restart(Service service, Draft draft)
+    /// <summary>Replaces all replicas by new ones of the same spec. A complete version needs no second promotion.
+    /// </summary>
+    public static Refusal? Restart(Service service, Draft draft)
     {
+        var isKnown = draft.Level >= FormatLevel.Sixth && (!service.IsUnderWay() || service.Rollout.IsRestart);
         Begin(service, service.Spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+        service.Rollout!.Promoted = service.Rollout.IsRestart = isKnown;
         return null;
     }
 
@@ -323,6 +327,9 @@ internal static class Rollouts
     {
         if (!Enum.IsDefined(verb))
             return Refuse.Invalid($"service {service.Id}: {(int)verb} is nothing that can be done to a rollout");
+        // Scripts for a service with canaries promote after each restart.
+        if (verb == RolloutVerb.RolloutPromote && service.Rollout is { IsRestart: true, Held: false })
+            return null;
         if (!service.IsUnderWay())
             return Refuse.Conflict($"service {service.Id}: no rollout is under way; version {service.Version} is complete");
         if (verb == RolloutVerb.RolloutPromote && service.Rollout.State != RolloutState.RolloutCanary)
@@ -338,7 +345,7 @@ internal static class Rollouts
         return null;
     }
 
-    private static bool HasProvedItself(Service service) => service.Rollout is { Good: true }
+    internal static bool HasProvedItself(Service service) => service.Rollout is { Good: true }
         || (service.Rollout is { State: RolloutState.RolloutComplete } done
             && (done.Message.Length == 0 || service.IsRollback()));
 
