@@ -21,7 +21,8 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "stopped-stack", "An edit leaves the services of a stopped stack stopped.");
 
     public static readonly FindingKind Routes = Note(
-        "routes", "A route does not follow its labels, or has a problem with its certificate or its login service.");
+        "routes",
+        "A route ignores its labels, is open below a protected one, or has trouble with its certificate or login.");
 
     public static readonly FindingKind Ports = Note(
         "ports", "The cluster has chosen a published port, or another program uses it.");
