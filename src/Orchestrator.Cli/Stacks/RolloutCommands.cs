@@ -14,6 +14,8 @@ namespace Orchestrator.Cli.Stacks;
 /// <summary>Implements `orc rollout`, which shows and controls the rollouts of a service.</summary>
 internal static class RolloutCommands
 {
+    private const int ShortDigest = 12;
+
     public static Command Create(Shell shell) => new("rollout", "Show and control the rollouts of a service")
     {
         Status(shell),
@@ -184,16 +186,20 @@ internal static class RolloutCommands
 
     private static Table Versions(Service service)
     {
-        var table = new Table("VERSION", "STATE", "IMAGE", "REPLACED", "WHY");
+        var table = new Table("VERSION", "STATE", "IMAGE", "DIGEST", "REPLACED", "WHY");
         var rows = service.History.Select(v => (v.Version, Cells: new[]
             {
-                StateOf(v), Text.Image(v.Spec?.Container), Text.Age(v.ReplacedMs), v.Message,
+                StateOf(v), Text.Image(v.Spec?.Container), DigestOf(v.Spec), Text.Age(v.ReplacedMs), v.Message,
             }))
-            .Append((service.Version, ["current", Text.Image(service.Spec?.Container), "", Why(service)]));
+            .Append((service.Version,
+                ["current", Text.Image(service.Spec?.Container), DigestOf(service.Spec), "", Why(service)]));
         foreach (var (version, cells) in rows.OrderBy(r => r.Item1))
             table.Add([Number(version), .. cells]);
         return table;
     }
+
+    private static string DigestOf(ServiceSpec? spec) =>
+        string.Concat((spec?.Container?.ImageDigest ?? "").Split(':')[^1].Take(ShortDigest));
 
     private static string StateOf(ServiceVersion version) => version switch
     {

@@ -56,7 +56,9 @@ public sealed class RolloutCommandTests : IAsyncLifetime
     {
         Add(new Rollout { State = RolloutState.RolloutComplete });
         var (_, output, _) = await _cluster.OrcAsync(["rollout", "history", "web"]);
-        Assert.Equal(["VERSION STATE IMAGE REPLACED WHY", "1 good web:1", "2 current web:2"], output.TrimEnd().Split('\n').Select(Words));
+        Assert.Equal(
+            ["VERSION STATE IMAGE DIGEST REPLACED WHY", "1 good web:1", "2 current web:2"],
+            output.TrimEnd().Split('\n').Select(Words));
     }
 
     [Fact]
