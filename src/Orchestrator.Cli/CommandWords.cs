@@ -15,6 +15,8 @@ internal static class CommandWords
         if (parse.CommandResult.Command.Name == "build" && arguments.Any(HasEmptyValue))
             return root.Parse(
                 [.. arguments.SelectMany(word => HasEmptyValue(word) ? [word[..^1], ""] : new[] { word })]);
+        if (FindTakenProgram(parse, arguments) is var program and > 0)
+            return root.Parse([.. arguments[..program], "--", .. arguments[program..]]);
         if (Captured(parse) is not [var first, ..])
             return parse;
         var start = Enumerable.Range(1, arguments.Length - 1)
@@ -28,6 +30,16 @@ internal static class CommandWords
     public static string? FindUnknownOption(ParseResult parse) => parse.UnmatchedTokens.Count == 0 ? null
         : parse.CommandResult.Command.Arguments.SelectMany(argument => parse.GetResult(argument)?.Tokens ?? [])
             .FirstOrDefault(token => token.Value is ['-', _, ..])?.Value.Split('=')[0];
+
+    // The parser takes the program `true` or `false` for the value of the switch before it, as in `--rm true`.
+    private static int FindTakenProgram(ParseResult parse, string[] arguments)
+    {
+        if (parse.CommandResult.Command.Name != "run" || Captured(parse).Length > 0 || arguments.Length < 2)
+            return 0;
+        var isSwitch = parse.CommandResult.Command.Options.OfType<Option<bool>>()
+            .Any(option => option.Name == arguments[^2] || option.Aliases.Contains(arguments[^2]));
+        return isSwitch && arguments[^1] is "true" or "false" ? arguments.Length - 1 : 0;
+    }
 
     private static bool HasEmptyValue(string word) =>
         word is ['-', '-', .., '='] && word.IndexOf('=', StringComparison.Ordinal) == word.Length - 1;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
@@ -20,7 +21,7 @@ internal sealed class ClusterRun
     private readonly Option<string?> _service =
         Flag.Text(
             "--service", "STACK/SERVICE",
-            "run COMMAND in the cluster with the settings of this service, but without its ports; write no IMAGE");
+            "run this service once, without its ports, and with COMMAND in place of its own; write no IMAGE");
     private readonly Option<string[]> _constraints =
         Flag.Many("--constraint", "node.labels.zone==a", "with --cluster: placement constraint for the node");
     private readonly Option<long?> _memory =
@@ -33,6 +34,8 @@ internal sealed class ClusterRun
         foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus })
             command.Add(option);
     }
+
+    public bool NamesService(CommandResult result) => result.GetResult(_service) is not null;
 
     /// <summary>Returns whether the command must run in the cluster and not on this machine.</summary>
     /// <exception cref="RefusedException">The user gave options for the placement on a node, but neither --cluster nor

@@ -19,16 +19,23 @@ internal static class RunCommands
         var streams = Flag.Many("--attach", "stdin|stdout|stderr", "attach only to this stream [all]", "-a");
         var words = Words();
         var cluster = new ClusterRun();
+        // A run of a service has the command of that service if it names none.
+        words.Arity = ArgumentArity.ZeroOrMore;
         var command = new Command("run", "Run a container on this machine, or with --cluster on any node, and attach "
             + "to it; pulls the image if needed") { detach, streams, words };
         cluster.AddTo(command);
         spec.AddTo(command);
         attach.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(words)?.Tokens is null or [] && !cluster.NamesService(result))
+                result.AddError("Required argument missing for command: 'run'.");
+        });
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var asked = parse.GetValue(detach);
             if (cluster.IsAsked(parse))
-                return await cluster.RunAsync(session, parse, spec, parse.GetRequiredValue(words), asked, cancellation);
+                return await cluster.RunAsync(session, parse, spec, parse.GetValue(words) ?? [], asked, cancellation);
             if (!asked)
                 CheckTerminal(parse, spec);
             var attached = Attached(parse, streams, asked);

@@ -34,6 +34,23 @@ public sealed class JobCommandTests : IAsyncLifetime
         Assert.Empty(_cluster.Requests.OfType<RemoveServiceRequest>());
     }
 
+    [Theory]
+    [InlineData("--rm", "", true), InlineData("--rm true", "true", true), InlineData("--rm=false", "", false)]
+    public async Task A_run_of_a_service_needs_no_command(string words, string command, bool removes)
+    {
+        Ends(RunState.RunSucceeded, "", 0);
+
+        var result = await _cluster.OrcAsync(["run", "--service", "shop/web", .. words.Split(' ')]);
+
+        var start = Assert.Single(_cluster.Requests.OfType<StartRunRequest>());
+        Assert.Equal((0, removes), (result.ExitCode, start.Remove));
+        Assert.Equal(command, string.Join(' ', start.Spec.Container.Command));
+    }
+
+    [Fact]
+    public async Task A_run_without_a_service_needs_an_image() =>
+        Assert.Equal(2, (await _cluster.OrcAsync(["run", "--cluster"])).ExitCode);
+
     [Fact]
     public async Task What_never_began_says_why()
     {
