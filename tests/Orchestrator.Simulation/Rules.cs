@@ -5,10 +5,13 @@ using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Sleeping;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -46,6 +49,17 @@ internal class Rules
 
     /// <summary>Returns what a command that waits for a stack sees of it.</summary>
     public virtual WatchStackResponse Watched(ClusterState state, string stack) => ServiceCounts.OfStack(state, stack);
+
+    public virtual IEnumerable<Finding> Findings(ClusterState state, long nowMs) => WorkloadChecks.Of(state, nowMs);
+
+    public virtual ServiceEndpoint? Endpoint(ClusterState state, Service service) =>
+        EndpointView.Compute(state, service);
+
+    public virtual StackApply? FindLastUp(ClusterState state, IReadOnlyList<StackApply> applies) =>
+        EarlierApplies.FindLastUp(state, applies);
+
+    public virtual ReturnPlan PlanReturn(ClusterState state, StackApply apply, bool isAutomatic) =>
+        new WayBack(state, apply) { Failed = isAutomatic ? ["web"] : null }.Plan();
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;

@@ -33,7 +33,9 @@ public sealed class SeedTests
         3000000000209022, 3000000000203201, 3000000000207157, 3000000000206263, 3000000000300162, 3000000000206229,
         2000000000900010, 2000000000900205, 3000000000200387, 3000000000200936, 3000000000200742, 3000000000200941,
         3000000000910692, 3000000000920679, 1000000000900016, 1000000000900067, 1000000000900245, 5000000000810091,
-        3000000000910162, 3000000000940542, 3032255760820159,
+        3000000000910162, 3000000000940542, 3032255760820159, 5000000077000074, 6000000000000087, 6000000000000095,
+        6000000000000123, 6000000000000135, 6000000000000214, 6000000000000257, 6000000000000360, 6000000000000383,
+        6000000000000491,
     ];
 
     [Theory, Slow(Part.Search)]
@@ -43,6 +45,7 @@ public sealed class SeedTests
     [InlineData(DataStory.FirstSeed, 200)]
     [InlineData(SleepStory.FirstSeed, 200)]
     [InlineData(ChangeStory.FirstSeed, 400)]
+    [InlineData(ReleaseStory.FirstSeed, 300)]
     public void Everything_holds_whatever_happens(ulong offset, int seeds)
     {
         var first = offset + FirstSeed.New();
@@ -70,6 +73,7 @@ public sealed class SeedTests
     [InlineData(DataStory.FirstSeed)]
     [InlineData(SleepStory.FirstSeed)]
     [InlineData(ChangeStory.FirstSeed)]
+    [InlineData(ReleaseStory.FirstSeed)]
     public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
         Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),
         outcome => Assert.True(outcome.Failure is null, $"make sim SEED={outcome.Seed}: {outcome.Failure}"));

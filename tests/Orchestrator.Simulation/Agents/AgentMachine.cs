@@ -27,6 +27,10 @@ internal sealed class AgentMachine(SimulatedAgent agent) : IReplicaMachine
     public Attachment? FindAttachment(string replicaId) =>
         Machine.Containers.GetValueOrDefault(replicaId)?.Attachment;
 
+    // In the other stories the machine cannot list ports, so that their fixed seeds keep their runs.
+    public IReadOnlyCollection<int>? ListOpenPorts(string replicaId) =>
+        agent.Cluster.Releases ? Machine.Containers.GetValueOrDefault(replicaId)?.OpenPorts : null;
+
     public void Save(ReplicaRecord record) => Machine.Save(record);
 
     public void Report(string replicaId, Observed observed) => agent.Reports.Put(replicaId, observed);

@@ -18,6 +18,8 @@ internal abstract class FaultyMachine(IReplicaMachine machine) : IReplicaMachine
 
     public Attachment? FindAttachment(string replicaId) => machine.FindAttachment(replicaId);
 
+    public IReadOnlyCollection<int>? ListOpenPorts(string replicaId) => machine.ListOpenPorts(replicaId);
+
     public void Save(ReplicaRecord record) => machine.Save(record);
 
     public virtual void Report(string replicaId, Observed observed) => machine.Report(replicaId, observed);

@@ -64,6 +64,13 @@ internal static class PlantedBugs
         Plant<WaitingRequestsIgnored, SleepingServices>("a request wakes nothing", SleepStory.FirstSeed + 1),
         Plant<MonitorNotAwaited, TrueVerdicts>("a version is up before its monitor has passed", ChangeStory.FirstSeed),
         Plant<ApplyRestartsAll, PlannedReplacements>("an apply replaces unchanged services", ChangeStory.FirstSeed),
+        Plant<NewestPortForAll, ReadyEntries>("old replicas get the new port", ReleaseStory.FirstSeed + 1),
+        Plant<PortsNotAwaited, ReadyEntries>("a replica gets traffic before it listens", ReleaseStory.FirstSeed + 1),
+        Plant<FailedApplyChosen, WaysBack>("a stack returns to a failed apply", ReleaseStory.FirstSeed + 1),
+        Plant<EarlierJobRun, WaysBack>("a source runs the earlier job", ReleaseStory.FirstSeed + 3),
+        Plant<DatabaseDowngraded, WaysBack>("a source downgrades a database", ReleaseStory.FirstSeed + 3),
+        Plant<WatchCutShort, TrueVerdicts>("an update is watched for one second", ReleaseStory.FirstSeed + 5),
+        Plant<RestIsOutage, TrueVerdicts>("a service that rests has an outage", ReleaseStory.FirstSeed + 1),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

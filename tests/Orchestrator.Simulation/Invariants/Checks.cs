@@ -47,6 +47,8 @@ internal sealed class Checks(SimulatedCluster cluster)
         new SleepingServices(cluster),
         new TrueVerdicts(cluster),
         new PlannedReplacements(cluster),
+        new ReadyEntries(cluster),
+        new WaysBack(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

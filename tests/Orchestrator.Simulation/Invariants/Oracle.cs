@@ -23,7 +23,8 @@ internal static class Oracle
         return node.Status == NodeStatus.NodeReady && node.Availability == Availability.Active && Allows(spec, node)
             && (asked.NanoCpus == 0 || live.Sum(r => r.Spec.Reservations?.NanoCpus ?? 0) + asked.NanoCpus <= node.Description.NanoCpus)
             && (asked.MemoryBytes == 0 || live.Sum(r => r.Spec.Reservations?.MemoryBytes ?? 0) + asked.MemoryBytes <= node.Description.MemoryBytes)
-            && !spec.Ports.Any(p => live.Any(r => r.Spec.Ports.Any(q => q.Published == p.Published)));
+            && !spec.Ports.Where(p => p.Mode == PortMode.Host)
+                .Any(p => live.Any(r => r.Spec.Ports.Any(q => q.Published == p.Published)));
     }
 
     /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
@@ -49,10 +50,29 @@ internal static class Oracle
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 
-    /// <summary>A replica on a silent node is a backend only while its service has no better one.</summary>
-    public static bool IsBackend(ClusterState state, Replica replica) => IsReady(state, replica)
+    /// <summary>Returns whether a replica may be on the node although the service's constraints forbid it. An old
+    /// version keeps its own constraints, and a service its former ones while no node meets the new ones.</summary>
+    public static bool KeepsPlace(ClusterState state, Service service, ulong specRevision, Node node) =>
+        service.History.Any(old => old.Good && old.SpecRevision == specRevision && Allows(old.Spec, node))
+        || (IsBlocked(state, service)
+            && Allows(new ServiceSpec { Constraints = { service.FormerConstraints.All } }, node));
+
+    /// <summary>Returns whether the service has got constraints that no node meets.</summary>
+    public static bool IsBlocked(ClusterState state, Service service) =>
+        service.FormerConstraints is not null && !state.Nodes.Values.Any(node => Allows(service.Spec, node));
+
+    /// <summary>A replica on a silent node is a backend only while its network has no better one.</summary>
+    public static bool IsBackend(ClusterState state, Replica replica) => IsLeading(state, replica)
         && (state.Nodes[replica.NodeId].SilentSinceMs == 0 || !state.ReplicasOf(replica.ServiceId).All
-            .Any(other => IsReady(state, other) && state.Nodes[other.NodeId].SilentSinceMs == 0));
+            .Any(other => IsLeading(state, other) && state.Nodes[other.NodeId].SilentSinceMs == 0
+                && other.Spec.Networks.Equals(replica.Spec.Networks)));
+
+    // Among versions with different ports, those with more ready replicas get the traffic, and else the oldest.
+    private static bool IsLeading(ClusterState state, Replica replica) => IsReady(state, replica)
+        && (replica.Spec.Ports is not [{ Mode: PortMode.Ingress } port, ..]
+            || port.Target == state.ReplicasOf(replica.ServiceId).All.Where(other => IsReady(state, other))
+                .OrderBy(other => other.SpecRevision).CountBy(other => other.Spec.Ports[0].Target)
+                .MaxBy(side => side.Value).Key);
 
     private static bool IsReady(ClusterState state, Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && replica.Observed.State == ReplicaState.Running

@@ -25,7 +25,9 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
     {
         foreach (var operation in result.Operations)
             if ((operation.AssignReplica?.NodeId ?? operation.CreateReplica?.NodeId) is { Length: > 0 } nodeId)
-                CheckChoice(state, nodeId, operation.CreateReplica?.ServiceId ?? state.Replicas[operation.AssignReplica!.ReplicaId].ServiceId, result);
+                CheckChoice(
+                    state, nodeId, operation.CreateReplica ?? state.Replicas[operation.AssignReplica!.ReplicaId],
+                    result);
     }
 
     private void CheckNode(ClusterState state, Node node)
@@ -40,8 +42,9 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
             throw Violation($"{node.Id} has one port of the machine given away twice");
     }
 
-    private void CheckChoice(ClusterState state, string nodeId, string serviceId, ReconcileResult result)
+    private void CheckChoice(ClusterState state, string nodeId, Replica replica, ReconcileResult result)
     {
+        var serviceId = replica.ServiceId;
         // A job's run that begins in the same decision is not in the state yet. Its id is that of the job and a number:
         // "shop/job@3".
         var (node, service) = (state.Nodes[nodeId], state.Services.GetValueOrDefault(serviceId) ?? state.Services[serviceId.Split('@')[0]]);
@@ -51,7 +54,7 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
             && state.Volumes.Values.SelectMany(v => v.Copies).Any(c => c.NodeId == nodeId && c.Standby is not null);
         if (node.Status != NodeStatus.NodeReady || (node.Availability != Availability.Active && !awaitsStandby))
             throw Violation($"{serviceId} is placed on {nodeId}, which is {node.Status} and {node.Availability}");
-        if (!Oracle.Allows(spec, node))
+        if (!Oracle.Allows(spec, node) && !Oracle.KeepsPlace(state, service, replica.SpecRevision, node))
             throw Violation($"{serviceId} is placed on {nodeId} against {string.Join(' ', spec.Constraints)}");
     }
 }

@@ -19,7 +19,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         foreach (var service in state.Services.Values.Where(s => s.Run is null))
             if (service.Removing)
                 yield return $"{service.Id} is still being removed";
-            else if (!service.Spec.HasStandby())
+            else if (!service.Spec.HasStandby() && !Oracle.IsBlocked(state, service))
                 foreach (var wrong in Wrong(state, service))
                     yield return wrong;
     }
@@ -65,7 +65,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             return "";
         // During a blue-green rollout, the replica of the old version may be the newest one.
         return all.Count == 0 ? "nothing"
-            : Excuse(state, service, all.Find(r => r.IsPreparing())
+            : Excuse(state, service, all.Find(r => r.IsPreparing() || r.HasNoPlace())
             ?? all.OrderBy(r => service.Rollout.WithoutTraffic.Contains(r.SpecRevision) ? 0 : 1).Last())
             ?? string.Join(", ", all.Select(Describe));
     }

@@ -58,11 +58,15 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
             {
                 var up = slot.All.Where(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning).ToList();
                 if (up.Count > 0 && (service.Removing
-                    || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up))))
+                    || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up)
+                        && !(service.Spec.Mode == ServiceMode.Global && Oracle.IsBlocked(state, service)))))
                     throw Violation($"{service.Id}.{number} is wanted, asked are {asked.Count}{(service.Removing ? ", it is being removed" : "")}");
-                if (up.Count > (service.Rollout?.WithoutTraffic.Count > 0 ? 4 : 2)
+                // Each version may move while a successor is stuck.
+                var isMoving = up.Exists(r => r.IsPlaced() && IsLeaving(state, service, r));
+                if (up.Count > 4 || (service.Rollout?.WithoutTraffic.Count is null or 0
+                    && up.CountBy(r => r.SpecRevision).Any(version => version.Value > 2))
                     || up.Where(r => r.IsServing() && !IsLeaving(state, service, r))
-                        .CountBy(r => (KeepsOld(service) ? r.SpecRevision : 0, LimitsOf(service, r)))
+                        .CountBy(r => (KeepsOld(service) || isMoving ? r.SpecRevision : 0, LimitsOf(service, r)))
                         .Any(c => c.Value > 1))
                     throw Violation($"{service.Id}.{number} has {up.Count} replicas, {up.Count(r => r.IsServing())} serve: {string.Join(' ', up.Select(r => r.Id))}");
             }

@@ -15,6 +15,7 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
 {
     // After the failures, agents need this time to find the leader and to report.
     private const long ReportMs = 20_000;
+    private const long WatchMs = 5000;
 
     private readonly Dictionary<string, Waiter> _waiters = [];
     private readonly Dictionary<string, Start> _starts = [];
@@ -74,9 +75,16 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
         var asked = waiter.Change.SpecOf(service.Name) ?? service.Spec;
         return AskedSlots.Of(state, service).All.Where(slot => !state.ReplicasOf(service.Id).Slot(slot).All
                 .Any(replica => IsTrue(state, service, replica, asked.Container)))
+            .Where(slot => !service.Rests(state.ReplicasOf(service.Id).Slot(slot).All))
             .Select(slot => $"has nothing of {asked.Container.Image} in slot {slot}").FirstOrDefault()
-            ?? FindUnwatched(state, service, waiter);
+            ?? FindUnwatched(state, service, waiter) ?? FindOutage(state, service);
     }
+
+    // In the other stacks, a server with a port may end for good. That is up for an apply, and an outage for clients.
+    private string? FindOutage(ClusterState state, Service service) => service.Stack != ReleaseStory.Stack ? null
+        : Cluster.Rules.Findings(state, Cluster.Time.NowMs + _clocks[^1].AheadMs)
+            .Where(finding => finding.Outage && finding.About == service.Id)
+            .Select(finding => $"has an outage: {finding.Problem}").FirstOrDefault();
 
     private bool IsTrue(ClusterState state, Service service, Replica replica, ContainerSpec asked)
     {
@@ -96,7 +104,9 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
 
     private string? FindUnwatched(ClusterState state, Service service, Waiter waiter)
     {
-        var monitorMs = service.Spec.Update?.MonitorMs ?? 0;
+        var isWatched = service is { History.Count: > 0, Spec.Container: { Healthcheck: null, Probes: null } }
+            && !state.ReplicasOf(service.Id).Slots.Values.Any(slot => service.Rests(slot.All));
+        var monitorMs = service.Spec.Update is { MonitorMs: > 0 } policy ? policy.MonitorMs : isWatched ? WatchMs : 0;
         if (service.SpecRevision != waiter.Change.Revision || service.Spec.IsJob() || HadNoSlots(state, service))
             return null;
         var starts = _starts.Values.Where(each => each.Assignment.ServiceId == service.Id

@@ -17,6 +17,7 @@ internal sealed class SimulatedContainer : IContainer
     private Func<bool> _isUrgent = () => false;
     private long _lastRequestMs;
     private long _lastProcessMs;
+    private long _listensMs;
 
     public SimulatedContainer(SimulatedMachine machine, Assignment assignment)
     {
@@ -72,6 +73,10 @@ internal sealed class SimulatedContainer : IContainer
     public bool MayWrite =>
         State is ContainerState.Starting or ContainerState.Running || _machine.BootMs < _lastProcessMs;
 
+    /// <summary>The program listens on the targets of the ports with which it was started.</summary>
+    public IReadOnlyList<int> OpenPorts => State == ContainerState.Running && _machine.BootMs >= _listensMs
+        ? [.. Assignment.Spec.Ports.Select(port => port.Target)] : [];
+
     /// <summary>Begins to drain the container, which gets no new requests.</summary>
     /// <param name="untilMs">The time since boot at which the last request is answered or times out.</param>
     /// <param name="isUrgent">Returns whether the container must stop at once.</param>
@@ -108,6 +113,7 @@ internal sealed class SimulatedContainer : IContainer
             StartedAtUnixMs = _machine.WallMs,
             Process = new(1, (ulong)_machine.BootMs / 10),
         };
+        _listensMs = _machine.BootMs + SimulatedProgram.ListensAfterMs(Image);
         _started.SetResult();
     }
 

@@ -24,6 +24,13 @@ internal static class SimulatedProgram
     /// <summary>Is in no registry, so it cannot be pulled.</summary>
     public const string Missing = "missing";
 
+    /// <summary>Runs well, but listens only after some seconds.</summary>
+    public const string Slow = "slow";
+
+    /// <summary>Listens, and exits with an error after some seconds.</summary>
+    public const string Late = "late";
+
+    /// <summary>The kinds of all stories. Only `ReleaseStory` has the other two.</summary>
     public static IReadOnlyList<string> Kinds { get; } = [Good, Crashing, Failing, Finishing, Sick, Missing];
 
     public static string KindOf(string image) => image[..image.IndexOf(':', StringComparison.Ordinal)];
@@ -34,10 +41,13 @@ internal static class SimulatedProgram
     public static (long AfterMs, int ExitCode)? End(string image, Dice dice) => KindOf(image) switch
     {
         Crashing => (dice.Between(20, 600), 1),
+        Late => (dice.Between(500, 4000), 1),
         Failing => (dice.Between(31_000, 40_000), 3),
         Finishing => (dice.Between(200, 2000), 0),
         _ => null,
     };
+
+    public static long ListensAfterMs(string image) => KindOf(image) == Slow ? 3000 : 200;
 
     public static bool IsHealthy(string image) => KindOf(image) != Sick;
 }

@@ -26,7 +26,8 @@ internal sealed class SimulatedCluster
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
         Seed = seed;
         ChangesStacks = seed >= ChangeStory.FirstSeed;
-        Sleeps = ChangesStacks ? seed % 3 == 0 : seed >= SleepStory.FirstSeed;
+        Releases = seed >= ReleaseStory.FirstSeed;
+        Sleeps = ChangesStacks ? seed % 3 == 0 && !Releases : seed >= SleepStory.FirstSeed;
         HasStandbys = seed is >= StandbyStory.FirstSeed and < SleepStory.FirstSeed;
         ExtendsLeases = HasStandbys && seed >= LeaseStory.FirstSeed;
         KeepsData = HasStandbys && seed >= DataStory.FirstSeed;
@@ -67,6 +68,9 @@ internal sealed class SimulatedCluster
 
     /// <summary>Whether users also demand isolation, stop stacks and update digests in this run.</summary>
     public bool ChangesStacks { get; }
+
+    /// <summary>Whether the run has <see cref="ReleaseStory"/>.</summary>
+    public bool Releases { get; }
 
     /// <summary>The time at which the failures have ended, or null before that.</summary>
     public long? CalmSinceMs { get; private set; }

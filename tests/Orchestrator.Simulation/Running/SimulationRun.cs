@@ -81,10 +81,12 @@ internal static class SimulationRun
             StandbyStory.Begin(cluster, trouble *= 2);
         else if (cluster.Sleeps)
             SleepStory.Begin(cluster, trouble *= 2);
-        if (cluster.ChangesStacks)
+        if (cluster.Releases)
+            ReleaseStory.Begin(cluster, trouble *= ReleaseStory.IsGentle(cluster) ? 2 : 1);
+        if (cluster.ChangesStacks && !ReleaseStory.IsGentle(cluster))
             ChangeStory.Begin(cluster, trouble);
         cluster.Start();
-        if (cluster.ExtendsLeases || SleepStory.IsGentle(cluster))
+        if (cluster.ExtendsLeases || SleepStory.IsGentle(cluster) || ReleaseStory.IsGentle(cluster))
             return trouble;
         // A service sleeps only in a quiet moment.
         var slower = cluster.Sleeps ? 2 : 1;

@@ -18,7 +18,11 @@ internal sealed class ApplyStack(StackSpec spec) : UserAction
 
     public override Operation? ToOperation(ClusterState state) => new()
     {
-        PutStack = new() { Spec = spec, ExpectedRevision = state.Stacks.GetValueOrDefault(spec.Name)?.Revision ?? 0, Secrets = { Contents(state) } },
+        PutStack = new PutStack
+        {
+            Spec = spec, ExpectedRevision = state.Stacks.GetValueOrDefault(spec.Name)?.Revision ?? 0,
+            Secrets = { Contents(state) }, AppliedBy = spec.Name == ReleaseStory.Stack ? "ann" : "",
+        },
     };
 
     public override bool IsDone(ClusterState state) =>
