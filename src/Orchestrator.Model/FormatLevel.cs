@@ -36,7 +36,10 @@ public static class FormatLevel
     /// </summary>
     public const int Fifth = 5;
 
-    /// <summary>The sixth level. It adds the open questions of stacks, and the origins of their variables.</summary>
+    /// <summary>
+    /// The sixth level. It adds the open questions of stacks, and the origins of their variables. It also adds the open
+    /// ports of replicas, the former constraints of services, and jobs that a rollback has skipped.
+    /// </summary>
     public const int Sixth = 6;
 
     /// <summary>The highest level that this release knows.</summary>
