@@ -9,6 +9,7 @@
 #   lab.sh restart DIR HOST              end its orcd by SIGTERM, and start the installed one with the same flags
 #   lab.sh kill DIR HOST                 kill -9 its orcd; its containers continue
 #   lab.sh stop DIR HOST                 end its orcd by SIGTERM
+#   lab.sh shut-down DIR HOST            stop its orcd as systemd does at a shutdown, and then lose the power
 #   lab.sh power-off DIR HOST            lose orcd, containers and network at once
 #   lab.sh blackout DIR                  lose the power of all hosts at once; only their disks remain
 #   lab.sh reset DIR HOST                do the same to one host
@@ -191,6 +192,24 @@ restart() { # HOST
   kill_orcd "$1" TERM
   spawn "$1" "$1" "${command[@]}"
 }
+
+# The agent asks systemctl whether its machine shuts down, so it must first restart with a stand-in on its path.
+shut_down() { # HOST
+  local command=() sessions
+  has_own_files || { echo "lab: shut-down needs ORC_LAB_OWN_FILES=1" >&2; return 2; }
+  mapfile -d '' command <"$dir/$1/command"
+  on "$1" sh -ec "mkdir -p /run/systemd/system $dir/$1/systemd; cd $dir/$1/systemd
+    printf '#!/bin/sh\necho stopping\n' >systemctl; chmod +x systemctl"
+  kill_orcd "$1" TERM
+  sessions=$(count_sessions "$1")
+  spawn "$1" "$1" env "PATH=$dir/$1/systemd:$PATH" "${command[@]}"
+  printf '%s\0' "${command[@]}" >"$dir/$1/command"
+  await "$1 to connect" has_more_sessions "$1" "$sessions"
+  kill_orcd "$1" TERM
+  power_off "$1"
+}
+count_sessions() { grep -c 'connected to the cluster' "$dir/$1/log"; }
+has_more_sessions() { [ "$(count_sessions "$1")" -gt "$2" ]; }
 
 start() {
   local host=$1 join=() settings=() programs=$bin
@@ -380,6 +399,7 @@ case $verb in
   kill) kill_orcd "$1" KILL ;;
   stop) kill_orcd "$1" TERM ;;
   power-off) power_off "$1" ;;
+  shut-down) shut_down "$1" ;;
   blackout) blackout ;;
   reset) reset_host "$1" ;;
   new-servers) new_servers "$@" ;;

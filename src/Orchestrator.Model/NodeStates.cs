@@ -12,4 +12,11 @@ public static class NodeStates
     /// <summary>Returns the time of the last sign of life of a node that is down. Below format level 5, only the later
     /// time of its status is known.</summary>
     public static long AwaySinceMs(this Node node) => node.SilentSinceMs > 0 ? node.SilentSinceMs : node.StatusSinceMs;
+
+    /// <summary>Returns whether the machine has announced its shutdown, and has not booted since.</summary>
+    public static bool IsShuttingDown(this Node? node) => node is { PlannedStop: PlannedStop.StopMachine };
+
+    /// <summary>Returns whether the node must become empty. A shutdown is a drain that ends at the next boot.</summary>
+    public static bool IsDraining(this Node? node) =>
+        node is { Availability: Availability.Drain } || node.IsShuttingDown();
 }

@@ -8,36 +8,54 @@ using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Standbys;
 
-/// <summary>Ends the agent of an owner so that no write is lost. If only the agent ends, the containers write on, so
-/// the cluster must wait for this node. If the machine shuts down, the standbys get the last changes first.</summary>
+/// <summary>Ends the agent so that no request and no write is lost. If only the agent ends, the containers write on, so
+/// the cluster must wait for this node. If the machine shuts down, the replicas leave first, and the standbys get the
+/// last changes.</summary>
 internal sealed class OrderlyStop(
     StandbyNode standby, ReplicaTable replicas, NodeLease lease, Func<PlannedStop, CancellationToken, Task> announce,
     TimeProvider time, ILogger logger)
 {
     // The servers get time for an election. The whole stop fits into the time that the unit of systemd allows.
     private const long AnnounceMs = 5000, OrderMs = 3000, QuietMs = 5000, WholeMs = 100_000, PollMs = 100;
+    private const long LeaderlessMs = 8000, ReportMs = 300;
 
     private IEnumerable<ReplicaRunner> Writers =>
         replicas.All.Where(replica => replica.Assignment.Spec.HasStandby() && replica.MayWrite);
 
+    // The leader may leave a job where it is, and the shutdown would then always take the longest time.
+    private IEnumerable<ReplicaRunner> Leaving => replicas.All.Where(replica =>
+        !replica.Assignment.Spec.HasStandby() && !replica.Assignment.IsOfJob() && !replica.Observed.State.IsFinal());
+
+    private bool HasLeader => lease.UnconfirmedMs < LeaderlessMs;
+
     public async Task RunAsync(Func<Task<bool>> isShuttingDown)
     {
-        if (!standby.HasOrders)
-            return;
         if (await isShuttingDown())
-            await HandOverAsync(time.NowMs() + WholeMs);
-        else if (standby.Owned.Count > 0)
+            await ShutDownAsync(time.NowMs() + WholeMs);
+        else if (standby.HasOrders && standby.Owned.Count > 0)
             await TryAnnounceAsync(PlannedStop.StopAgent);
     }
 
-    private async Task HandOverAsync(long endMs)
+    private async Task ShutDownAsync(long endMs)
     {
         lease.Close();
-        if (await standby.TryNoteShutdownAsync() is { } problem)
+        if (standby.HasOrders && await standby.TryNoteShutdownAsync() is { } problem)
             logger.LogWarning("the shutdown cannot be recorded with the copies of volumes: {Problem}", problem);
-        var isAnnounced = await TryAnnounceAsync(PlannedStop.StopMachine);
-        if (standby.Owned.Count == 0)
+        var isAnnounced = (HasLeader || standby.HasOrders) && await TryAnnounceAsync(PlannedStop.StopMachine);
+        var isSent = standby.Owned.Count > 0 && await HandOverAsync(isAnnounced, endMs);
+        if (!isAnnounced)
             return;
+        await UntilAsync(() => !Leaving.Any() || !HasLeader, endMs);
+        // The leader needs the last ends, or it waits for the leases of these replicas.
+        await Task.Delay(TimeSpan.FromMilliseconds(ReportMs), time);
+        // A failover loses nothing now, so the service need not wait for this node.
+        if (isSent && standby.Owned.Count > 0)
+            await TryAnnounceAsync(PlannedStop.StopNone);
+    }
+
+    /// <returns>True if the standbys have the last changes.</returns>
+    private async Task<bool> HandOverAsync(bool isAnnounced, long endMs)
+    {
         // The leader stops the replicas if it can hand their volumes over, and lets their requests finish before.
         await UntilAsync(
             () => !isAnnounced || Writers.All(writer => writer.Assignment.Desired != DesiredState.DesiredRunning),
@@ -50,12 +68,10 @@ internal sealed class OrderlyStop(
         if (standby.Owned.FirstOrDefault(group => !group.IsSent(stoppedMs)) is { } unsent)
         {
             logger.LogWarning("the standby lacks the last changes of volume {Name}", unsent.Names[0]);
-            return;
+            return false;
         }
         await UntilAsync(() => !isAnnounced || standby.Owned.Count == 0, Math.Min(endMs, time.NowMs() + QuietMs));
-        // A failover loses nothing now, so the service need not wait for this node.
-        if (isAnnounced && standby.Owned.Count > 0)
-            await TryAnnounceAsync(PlannedStop.StopNone);
+        return true;
     }
 
     private bool IsQuiet(OwnedGroup group, long stoppedMs) =>

@@ -154,6 +154,7 @@ internal static class NodeCommands
     private static string Status(Node node) => node.Status switch
     {
         NodeStatus.NodeReady when node.IsSilent() => $"silent for {Text.Age(node.SilentSinceMs)}",
+        NodeStatus.NodeReady when node.IsShuttingDown() => "shutting down",
         NodeStatus.NodeReady => "ready",
         NodeStatus.NodeDown => $"down for {Text.Age(node.StatusSinceMs)}{(node.CutOff ? ", partition?" : "")}",
         _ => "unknown",

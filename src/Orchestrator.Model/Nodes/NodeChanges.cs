@@ -34,7 +34,10 @@ internal static class NodeChanges
         node.Hostname = put.Hostname;
         node.Description = put.Description?.Clone() ?? new NodeDescription();
         if (draft.Level >= FormatLevel.Fourth)
-            (node.Process, node.PlannedStop) = (put.Process, put.Stop);
+        {
+            node.Process = put.Process;
+            SetStop(draft, node, put.Stop);
+        }
         draft.Put(node);
         if (isNew)
         {
@@ -93,7 +96,7 @@ internal static class NodeChanges
         // The node has no process in the state if it has not registered since the cluster reached this level.
         if (next.Process.Length > 0 && next.Process != announce.Process)
             return null;
-        next.PlannedStop = announce.Stop;
+        SetStop(draft, next, announce.Stop);
         draft.Put(next);
         return null;
     }
@@ -164,6 +167,14 @@ internal static class NodeChanges
             AccessChanges.Revoke(draft, CredentialKind.CredentialAgent, id, barred: false);
         NetworkShares.NodesChanged(draft);
         return null;
+    }
+
+    // Replicas leave for a reboot even if it is too short for the node to count as down, so it is an absence, too.
+    private static void SetStop(Draft draft, Node node, PlannedStop stop)
+    {
+        if (draft.Level >= FormatLevel.Sixth && node.IsShuttingDown() != (stop == PlannedStop.StopMachine))
+            node.Absence = new Absence { AwayMs = node.Absence?.AwayMs ?? draft.NowMs, BackMs = draft.NowMs };
+        node.PlannedStop = stop;
     }
 
     // Each further silence begins the wait for a steady node anew.

@@ -34,7 +34,7 @@ internal sealed class Candidate
     /// much room the node has without them.</summary>
     public IReadOnlyList<Replica> Gone { get; private set; } = [];
 
-    public bool TakesReplicas => Filter.Ready.Accepts(this) && Filter.NotDrained.Accepts(this);
+    public bool TakesReplicas => Node.Answers() && !Node.IsDraining();
 
     public NodeRank Rank => new(NodeRank.Share(Node, FreeNanoCpus, FreeMemoryBytes), Live, Node.Id);
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Model.Placement;
 
 /// <summary>A rule that a node must pass to get a replica.</summary>
 /// <param name="Explain">The text about a refused node, such as "lacks 512 MiB to reserve". It begins with a verb,
-/// unless it is one of the states "not ready" and "drained".</param>
+/// unless it is one of the states "not ready", "shutting down" and "drained".</param>
 /// <param name="Accepts">Returns whether the node passes.</param>
 internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 {
@@ -27,6 +27,8 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     public static Filter NotDrained { get; } = new("drained", c => c.Node.Availability == Availability.Active);
 
+    public static Filter StaysOn { get; } = new Filter("shutting down", c => !c.Node.IsShuttingDown());
+
     /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes wait for their standby.</summary>
     public static Filter EvenIfDrained { get; } = new("", _ => true);
 
@@ -40,7 +42,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     public const string Gpu = "gpu";
 
     /// <summary>The rest of a sentence whose subject is one refused node.</summary>
-    public string Predicate => this == Ready || this == NotDrained ? $"is {Explain}" : Explain;
+    public string Predicate => this == Ready || this == NotDrained || this == StaysOn ? $"is {Explain}" : Explain;
 
     /// <summary>Returns a sentence such as "2 nodes are drained".</summary>
     public static string Count(int nodes, string predicate) => (nodes, predicate.Split(' ', 2)) switch
@@ -57,7 +59,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     /// come first.</summary>
     public static IReadOnlyList<Filter> Of(ServiceSpec spec)
     {
-        var filters = new List<Filter> { Ready, NotDrained };
+        var filters = new List<Filter> { Ready, NotDrained, StaysOn };
         if (spec.Platform.Length > 0)
             filters.Add(OfPlatform(spec.Platform));
         filters.AddRange(spec.Constraints.Select(OfConstraint));

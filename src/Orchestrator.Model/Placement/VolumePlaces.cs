@@ -285,7 +285,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private static string Why(Node node, Filter refusal) =>
         refusal == Filter.Ready && node.IsSilent() ? ", which is silent"
         : refusal == Filter.Ready ? node.Status == NodeStatus.NodeDown ? ", which is down" : ", which is not ready yet"
-        : refusal == Filter.NotDrained ? ", which is drained"
+        : refusal == Filter.NotDrained || refusal == Filter.StaysOn ? $", which {refusal.Predicate}"
         : $" ({refusal.Explain})";
 
     // Remembers which volumes the new replica uses, so that the replicas that are placed next do not take them. The

@@ -96,5 +96,5 @@ internal sealed class Exchanges(Round round)
     private static bool PullsAhead(ClusterState state, Node node) =>
         state.FormatLevel >= FormatLevel.Second && node.Description?.PullsAhead == true;
 
-    private static bool Takes(Node node) => node.Answers() && node.Availability == Availability.Active;
+    private static bool Takes(Node node) => node.Answers() && !node.IsDraining();
 }

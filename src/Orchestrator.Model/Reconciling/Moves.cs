@@ -55,7 +55,8 @@ internal sealed class Moves(Round round, Service service, AskedSlots asked)
         if (_waiting.Count == 0)
             return [];
         var free = Math.Max(0, AtOnce - views.Count(IsMoving));
-        var inOrder = _waiting.OrderBy(w => w.View.Number).ToList();
+        free = Math.Max(free, _waiting.Count(w => round.IsUrgent(w.Old)));
+        var inOrder = _waiting.OrderBy(w => !round.IsUrgent(w.Old)).ThenBy(w => w.View.Number).ToList();
         foreach (var (_, old) in inOrder.Skip(free))
             round.Explain(old, Explanation.WaitsToMove(service, AtOnce));
         return [.. inOrder.Take(free)];

@@ -88,7 +88,9 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// method writes the reason into the replica's message.</summary>
     public bool MayGo(Service service, Replica replica)
     {
-        var may = DisruptionBudget.Allows(state, service, replica, _leaving);
+        // No successor can come while a whole site shuts down.
+        var may = (IsUrgent(replica) && state.Ranking.Count == 0)
+            || DisruptionBudget.Allows(state, service, replica, _leaving);
         if (!may)
             Explain(replica, Explanation.KeptAvailable(DisruptionBudget.Explain(state, service)));
         return may;
@@ -314,8 +316,11 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     /// <summary>Returns whether the replica must stop even without a successor, because its node must become empty.
     /// </summary>
-    public bool IsDrained(Replica replica) =>
-        state.Nodes.GetValueOrDefault(replica.NodeId)?.Availability == Availability.Drain;
+    public bool IsDrained(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId).IsDraining();
+
+    /// <summary>Returns whether the replica cannot wait for the moves of others, because its machine shuts down.
+    /// </summary>
+    public bool IsUrgent(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId).IsShuttingDown();
 
     private void GoWithoutPlace(Wanted wanted, Explanation why)
     {

@@ -466,6 +466,8 @@ internal sealed partial class ServiceRound(
     // before the new one starts, slots move one after the other.
     private bool IsAnotherMoving(SlotView view, bool isPulled = false)
     {
+        if (view.Up.Exists(round.IsUrgent))
+            return false;
         // If this slot already has its image, other slots that still wait for theirs are ignored. Otherwise one slow
         // pull would hold up all moves.
         bool Counts(Replica replica) => !isPulled || replica.IsPlaced() || replica.Preparation is null;

@@ -46,8 +46,7 @@ public sealed record StandbyGroup(
     public IEnumerable<ServiceSpec> Specs => Members.Select(member => member.Service.Spec)
         .Concat(Replicas.Where(MayRun).Select(replica => replica.Spec));
 
-    public bool MustLeave => Record.Moves || (Owner is { } owner && (owner.Availability == Availability.Drain
-        || owner.PlannedStop == PlannedStop.StopMachine
+    public bool MustLeave => Record.Moves || (Owner is { } owner && (owner.IsDraining()
         || Members.Any(member => !NodeRules.Allows(member.Service, owner, State.Cluster))));
 
     /// <summary>Identifies the handover once all replicas have stopped for it, and is 0 otherwise.</summary>

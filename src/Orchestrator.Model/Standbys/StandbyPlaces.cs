@@ -70,7 +70,7 @@ public static class StandbyPlaces
             // The neighbours that a replica needs are on the owner now, and are placed anew with it.
             var spec = service.Spec.Clone();
             spec.Affinity.Clear();
-            if (scheduler.PlaceAmong(service.Id, spec, [node]).Refusals is [{ } refusal])
+            if (scheduler.PlaceAmong(service.Id, spec, [node]).Refusals is [{ } refusal] && refusal != Filter.StaysOn)
                 return $"{service.Id} cannot run on {node.Hostname} ({refusal.Explain})";
         }
         return null;

@@ -11,7 +11,7 @@ internal readonly record struct NodeRank(long FreeShare, int Live, string NodeId
     /// <summary>Returns the rank of a node, or null if the node takes no replicas, because it is drained or not
     /// ready.</summary>
     public static NodeRank? Of(Node? node, NodeReplicas held) =>
-        node is { Availability: Availability.Active } && node.Answers()
+        node is not null && !node.IsDraining() && node.Answers()
             ? new(Share(node, Free(node.Description?.NanoCpus, held.ReservedNanoCpus), Free(node.Description?.MemoryBytes, held.ReservedMemoryBytes)), held.Live, node.Id)
             : null;
 

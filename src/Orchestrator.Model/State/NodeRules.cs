@@ -23,7 +23,7 @@ internal static class NodeRules
     /// <summary>Returns whether the replica must leave its node, because the node is drained or the service's
     /// constraints do not allow it.</summary>
     public static bool MustMove(Replica replica, Node? node, Service service, Cluster? cluster) =>
-        replica.IsPlaced() && node is not null && (node.Availability == Availability.Drain || !Allows(service, node, cluster));
+        replica.IsPlaced() && node is not null && (node.IsDraining() || !Allows(service, node, cluster));
 
     /// <summary>Returns whether the service's constraints allow the node.</summary>
     public static bool Allows(Service service, Node node, Cluster? cluster) =>

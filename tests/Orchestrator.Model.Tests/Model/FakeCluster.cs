@@ -172,6 +172,18 @@ internal sealed class FakeCluster
         Cut(node);
     }
 
+    /// <summary>Announces the shutdown of the machine, as its agent does for a reboot.</summary>
+    public void AnnounceShutdown(string node) =>
+        Do(new Operation { AnnounceStop = new AnnounceStop { NodeId = node, Stop = PlannedStop.StopMachine } });
+
+    /// <summary>Lets the agent of a machine that was off register again.</summary>
+    public void Boot(string node)
+    {
+        var put = new PutNode { Id = node, Hostname = node, Description = State.Nodes[node].Description };
+        _cut.Remove(node);
+        Do([new Operation { PutNode = put }, .. Vanished(node), Status(node, NodeStatus.NodeReady), .. Fenced(node)]);
+    }
+
     public void Return(params IReadOnlyList<string> nodes)
     {
         foreach (var node in nodes.Where(_cut.Remove))

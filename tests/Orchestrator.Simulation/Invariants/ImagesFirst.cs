@@ -25,7 +25,8 @@ internal sealed class ImagesFirst(SimulatedCluster cluster) : Invariant(cluster)
         service is { Removing: false, Spec.Job: null, Rollout.WithoutTraffic.Count: 0 }
         && replica.SpecRevision != service.SpecRevision
             && AskedSlots.Of(state, service).Contains(replica.Slot)
-        && state.Nodes.GetValueOrDefault(replica.NodeId) is { Status: NodeStatus.NodeReady, Availability: Availability.Active } node && Oracle.Allows(service.Spec, node)
+        && state.Nodes.GetValueOrDefault(replica.NodeId) is { Status: NodeStatus.NodeReady } node && !node.IsDraining()
+        && Oracle.Allows(service.Spec, node)
         && (service.Spec.Mode != ServiceMode.Global || AskedSlots.SlotOf(node) == replica.Slot);
 
     private bool IsFollowed(ClusterState state, Replica stopped) => state.ReplicasOf(stopped.ServiceId).Slot(stopped.Slot).All

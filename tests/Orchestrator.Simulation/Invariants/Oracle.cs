@@ -20,7 +20,7 @@ internal static class Oracle
     {
         var live = state.ReplicasOn(node.Id).All.Values.Where(r => r.IsLive()).ToList();
         var asked = spec.Reservations ?? new();
-        return node.Status == NodeStatus.NodeReady && node.Availability == Availability.Active && Allows(spec, node)
+        return node.Status == NodeStatus.NodeReady && !node.IsDraining() && Allows(spec, node)
             && (asked.NanoCpus == 0 || live.Sum(r => r.Spec.Reservations?.NanoCpus ?? 0) + asked.NanoCpus <= node.Description.NanoCpus)
             && (asked.MemoryBytes == 0 || live.Sum(r => r.Spec.Reservations?.MemoryBytes ?? 0) + asked.MemoryBytes <= node.Description.MemoryBytes)
             && !spec.Ports.Where(p => p.Mode == PortMode.Host)

@@ -54,6 +54,8 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
             && state.Volumes.Values.SelectMany(v => v.Copies).Any(c => c.NodeId == nodeId && c.Standby is not null);
         if (node.Status != NodeStatus.NodeReady || (node.Availability != Availability.Active && !awaitsStandby))
             throw Violation($"{serviceId} is placed on {nodeId}, which is {node.Status} and {node.Availability}");
+        if (node.PlannedStop == PlannedStop.StopMachine)
+            throw Violation($"{serviceId} is placed on {nodeId}, which shuts down");
         if (!Oracle.Allows(spec, node) && !Oracle.KeepsPlace(state, service, replica.SpecRevision, node))
             throw Violation($"{serviceId} is placed on {nodeId} against {string.Join(' ', spec.Constraints)}");
     }

@@ -97,7 +97,7 @@ internal sealed class PlannedReplacements(SimulatedCluster cluster) : Invariant(
         return service is { Removing: false, Stopped: false, Run: null, Spec.Mode: ServiceMode.Replicated }
             && !service.IsAsleep() && !IsOutdated(state, replica) && !replica.Rebalancing
             && AskedSlots.Of(state, service).Contains(replica.Slot)
-            && node is { Status: NodeStatus.NodeReady, Availability: Availability.Active }
+            && node is { Status: NodeStatus.NodeReady } && !node.IsDraining()
             && Oracle.Allows(service.Spec, node)
             && !state.ReplicasOf(service.Id).Slot(replica.Slot).All.Any(other => other != replica && other.IsServing());
     }

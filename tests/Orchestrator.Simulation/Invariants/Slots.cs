@@ -80,7 +80,7 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
     // A replica that must leave its node serves until its successor on another node has proved itself.
     private static bool IsLeaving(ClusterState state, Service service, Replica replica) =>
         replica.Rebalancing || state.Nodes.GetValueOrDefault(replica.NodeId)
-            is not { Availability: Availability.Active } node || !Oracle.Allows(service.Spec, node)
+            is not { } node || node.IsDraining() || !Oracle.Allows(service.Spec, node)
         || (service.Spec.Mode == ServiceMode.Global && AskedSlots.SlotOf(node) != replica.Slot);
 
     // With start-first, the old replica serves until the new one has proved itself. A stop-first rollback may find such
