@@ -3,6 +3,8 @@ namespace Orchestrator.Model;
 /// <summary>Extension methods for common questions about the state of a node.</summary>
 public static class NodeStates
 {
+    private const long RebootMs = 600_000;
+
     /// <summary>Returns whether traffic and new replicas avoid the node, although it is not down yet.</summary>
     public static bool IsSilent(this Node? node) => node is { Status: NodeStatus.NodeReady, SilentSinceMs: > 0 };
 
@@ -19,4 +21,9 @@ public static class NodeStates
     /// <summary>Returns whether the node must become empty. A shutdown is a drain that ends at the next boot.</summary>
     public static bool IsDraining(this Node? node) =>
         node is { Availability: Availability.Drain } || node.IsShuttingDown();
+
+    /// <summary>Returns the time until which the node counts as rebooting, or 0 if it has announced no shutdown.
+    /// </summary>
+    public static long FindEndOfReboot(this Node node) => !node.IsShuttingDown() ? 0
+        : node.Status == NodeStatus.NodeDown ? node.StatusSinceMs + RebootMs : long.MaxValue;
 }

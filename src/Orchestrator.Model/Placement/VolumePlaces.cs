@@ -132,14 +132,15 @@ internal sealed class VolumePlaces(ClusterState state)
             if (Current(volume).FindAll(copy => Allows(service, copy)
                 && bound.TrueForAll(b => b.Copies.Exists(c => c.NodeId == copy.NodeId))) is [_, ..] copies)
                 bound.Add(new(volume, copies));
-        return bound.Count > 0 || !service.IsWaking() ? bound
+        return bound.Count > 0 ? bound
             : [.. Unnamed(service, spec, slot).Where(each => IsWorthWaitingFor(service, slot, each.Copies[0]))];
     }
 
-    // Sleep gives a service's room away, which must not cost it the files in its volumes without a name.
+    // Neither a sleep nor a reboot may cost a service the files in its volumes without a name.
     private bool IsWorthWaitingFor(Service service, int slot, VolumeCopy copy) => copy.Filled
-        && copy.NodeId == UseRecords.FindUnnamed(state, service, slot)?.NodeId && IsReady(copy) && Allows(service, copy)
-        && state.Nodes[copy.NodeId].Availability == Availability.Active;
+        && state.Nodes.GetValueOrDefault(copy.NodeId) is { Availability: Availability.Active } node
+        && ((service.IsWaking() && IsReady(copy)) || state.NowMs < node.FindEndOfReboot())
+        && copy.NodeId == UseRecords.FindUnnamed(state, service, slot)?.NodeId && Allows(service, copy);
 
     /// <summary>Returns the group of the replica's volumes if one of them does not exist yet.</summary>
     private VolumeGroup? NewGroup(Service service, ServiceSpec spec, int slot) =>

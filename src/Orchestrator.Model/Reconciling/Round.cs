@@ -17,7 +17,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     private readonly List<Wanted> _wanted = [];
     private readonly HashSet<string> _toPlace = new(StringComparer.Ordinal);
     private readonly HashSet<string> _leaving = new(StringComparer.Ordinal);
-    private readonly VolumePlaces _volumes = new(state);
+    private readonly VolumePlaces _volumes = new(state.At(nowMs));
     private readonly List<Pinned> _pinned = [];
     private readonly HashSet<string> _newIds = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ulong> _rolledBack = new(StringComparer.Ordinal);
@@ -194,7 +194,11 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
             PlacePinned(scheduler, again);
         }
         foreach (var pinned in _pinned)
+        {
             GoWithoutPlace(pinned.Wanted, pinned.Why!);
+            if (NodeWithData(pinned.Wanted)?.FindEndOfReboot() is < long.MaxValue and var endMs && endMs > nowMs)
+                WakeAt(endMs);
+        }
     }
 
     private bool HoldForPreview(Wanted wanted)

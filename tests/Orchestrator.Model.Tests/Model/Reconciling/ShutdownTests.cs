@@ -45,6 +45,24 @@ public sealed class ShutdownTests
         Assert.Equal(Availability.Active, _cluster.State.Nodes[home].Availability);
     }
 
+    [Theory, InlineData(540_000, true), InlineData(660_000, false)]
+    public void A_volume_without_a_name_waits_ten_minutes_for_its_node(long offMs, bool stays)
+    {
+        _cluster.Apply(Specs.Service("cache").With(cache => cache.Container.UnnamedVolumes.Add("/data")));
+        var home = NodesOf("cache")[0];
+        _cluster.AnnounceShutdown(home);
+        _cluster.Settle(ProofMs);
+        _cluster.PowerOff(home);
+        _cluster.Settle();
+        Assert.InRange(_cluster.WakeMs!.Value - _cluster.NowMs, 590_000, 600_000);
+
+        _cluster.Skip(offMs);
+        _cluster.Boot(home);
+        _cluster.Settle(ProofMs);
+
+        Assert.Equal(stays, Assert.Single(NodesOf("cache")) == home);
+    }
+
     [Fact]
     public void A_whole_site_stops_without_waiting_for_a_minimum()
     {
