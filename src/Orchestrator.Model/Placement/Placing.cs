@@ -20,6 +20,7 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         .. Filter.OfRestore(scheduler.State, serviceId),
         .. IsolationPlaces.FiltersOf(scheduler.State, serviceId, spec),
         .. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more,
+        .. scheduler.Kept?.FiltersOf(serviceId, spec) ?? [],
     ];
 
     public string ServiceId => serviceId;

@@ -18,6 +18,8 @@ internal sealed class Scheduler(ClusterState state)
 
     public ClusterState State => state;
 
+    public KeptRoom? Kept { get; init; }
+
     public NetworkPlaces Networks { get; } = new(state);
 
     /// <summary>Finds nodes for <paramref name="count"/> replicas of one spec. If it cannot place all of them, it also

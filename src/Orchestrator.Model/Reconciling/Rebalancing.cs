@@ -60,7 +60,8 @@ internal static class Rebalancing
     {
         var state = round.State;
         var service = state.Services[replica.ServiceId];
-        var (placed, _) = new Scheduler(PlacementReview.Without(state, replica).At(round.NowMs)).Place(service.Id, service.Spec, 1);
+        var (placed, _) = round.CreateScheduler(PlacementReview.Without(state, replica))
+            .Place(service.Id, service.Spec, 1);
         return placed is [var node] && node.Id != replica.NodeId ? node : null;
     }
 

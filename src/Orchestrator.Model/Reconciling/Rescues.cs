@@ -15,7 +15,7 @@ internal static class Rescues
         var silent = state.Unsteady.Select(id => state.Nodes[id]).Where(node => node.IsSilent()).ToList();
         if (silent.Count == 0 || MassLoss.AreMany(silent.Count, state.Nodes.Values.Count(IsUp)))
             return;
-        var scheduler = new Scheduler(state.At(round.NowMs));
+        var scheduler = round.CreateScheduler(state);
         var stranded = silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values)
             .Where(replica => FreeReplicas.MayMove(state, replica) || FreeReplicas.MayStartElsewhere(state, replica))
             .Where(replica => !HasBeenTried(state, replica))

@@ -21,6 +21,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     private readonly List<Pinned> _pinned = [];
     private readonly HashSet<string> _newIds = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ulong> _rolledBack = new(StringComparer.Ordinal);
+    private readonly List<Wanted> _delayed = [];
+    private KeptRoom? _kept;
     private Preemption _preemption = null!;
 
     public ClusterState State => state;
@@ -173,6 +175,19 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         ? $"; {node.Hostname} is the last choice now, because replicas failed to start there"
         : "";
 
+    /// <summary>Holds a replica that will ask for a node at the given time.</summary>
+    public void Delay(Wanted wanted, long untilMs, Explanation why)
+    {
+        WakeAt(untilMs);
+        Hold(wanted, why);
+        _delayed.Add(wanted);
+    }
+
+    /// <summary>Returns a scheduler that leaves the waiting slots their room. Call it after all have asked for a node.
+    /// </summary>
+    public Scheduler CreateScheduler(ClusterState seen) =>
+        new Scheduler(seen.At(nowMs)) { Kept = _kept ??= new KeptRoom(state, _wanted.Concat(_delayed)) };
+
     public void PlaceAll()
     {
         // The reconciliation may have stopped replicas that were still to be placed. They need no node any more.
@@ -182,7 +197,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         _wanted.RemoveAll(HoldForPreview);
         foreach (var ofService in _wanted.Where(w => w.IsFirstStart).GroupBy(w => w.Service.Id).ToList())
             HoldWaiting(ofService.ToList());
-        var scheduler = new Scheduler(state.At(nowMs));
+        var scheduler = CreateScheduler(state);
         _preemption = new(state, scheduler, _leaving, _rolledBack.Keys);
         foreach (var wanted in Neighbours.InOrder(Wanted.Alike(_wanted), w => w[0].Service, state))
             PlaceAlike(scheduler, wanted);
@@ -291,6 +306,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
             return false;
         foreach (var victim in room.Victims)
             Preempt(victim, wanted);
+        _kept?.Release(wanted);
         Hold(wanted, Explanation.RoomIsMade(room.Node));
         return true;
     }
@@ -336,6 +352,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     private void Assign(Wanted wanted, string nodeId)
     {
+        _kept?.Release(wanted);
         foreach (var predecessor in wanted.Predecessors)
             Explain(predecessor, Explanation.Moves(state.Nodes[nodeId]));
         if (wanted.IsNew)

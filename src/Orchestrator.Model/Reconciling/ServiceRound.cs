@@ -386,15 +386,9 @@ internal sealed partial class ServiceRound(
     private void Start(Wanted wanted)
     {
         if (wanted.Replica.NotBeforeMs > round.NowMs)
-        {
-            round.WakeAt(wanted.Replica.NotBeforeMs);
-            round.Hold(wanted, Explanation.Of(wanted.Replica));
-        }
+            round.Delay(wanted, wanted.Replica.NotBeforeMs, Explanation.Of(wanted.Replica));
         else if (round.Missing.WaitOf(service, wanted.Replica.Slot) is { } wait)
-        {
-            round.WakeAt(wait.UntilMs);
-            round.Hold(wanted, Explanation.MayRunOn(wait.Node));
-        }
+            round.Delay(wanted, wait.UntilMs, Explanation.MayRunOn(wait.Node));
         else
             round.Place(wanted);
     }
