@@ -2,11 +2,12 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 
-/// <summary>Spreads the replicas of a service out again that were crowded onto one node while another was down. They
-/// move one at a time, after that node is back and steady.</summary>
+/// <summary>Spreads the replicas out again that were crowded onto other nodes while one was away. They move one at a
+/// time, after that node is back and steady.</summary>
 internal static class Spreading
 {
     private const long SteadyMs = 60_000;
+    private const int MaxLooks = 50;
 
     // A service that never gets calm must not be examined in every round for ever.
     private const long LongestMs = 3_600_000;
@@ -51,7 +52,26 @@ internal static class Spreading
                 && IsWorthMoving(crowds[replica.NodeId].Count(), crowds[to.Id].Count()))
                 return ((replica, to), false);
         }
-        return (null, waits);
+        return (FindRelief(round, returned), waits);
+    }
+
+    // Services with one replica form no crowds of their own, but together they overload the node that was there first.
+    private static (Replica Replica, Node Target)? FindRelief(Round round, Node returned)
+    {
+        var (state, empty) = (round.State, NodeLoad.Of(round.State, returned));
+        var loads = state.Ranking.Select(rank => NodeLoad.Of(state, state.Nodes[rank.NodeId]))
+            .Where(load => load.IsFullerThan(empty.Reserved, empty.Live)).OrderByDescending(load => load.Live);
+        var displaced =
+            from load in loads
+            from replica in state.ReplicasOn(load.Node.Id).All.Values
+            where WasPlacedDuring(returned.Absence, replica) && load.GainsFrom(replica, empty)
+                && replica.Spec.Strategy == PlacementStrategy.Spread && MayMove(state, replica)
+                && Rebalancing.IsCalm(state, state.Services[replica.ServiceId])
+            select (Replica: replica, From: load);
+        foreach (var (replica, from) in displaced.Take(MaxLooks))
+            if (Rebalancing.Target(round, replica) is { } to && from.GainsFrom(replica, NodeLoad.Of(state, to)))
+                return (replica, to);
+        return null;
     }
 
     private static bool IsWorthMoving(int here, int there) => here - there >= 2;

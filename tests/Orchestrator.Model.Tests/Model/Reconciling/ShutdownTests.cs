@@ -89,6 +89,21 @@ public sealed class ShutdownTests
         Assert.Equal(["a", "b"], NodesOf("web"));
     }
 
+    [Fact]
+    public void Single_replicas_spread_out_again_after_a_power_cut()
+    {
+        _cluster.Apply(Enumerable.Range(1, 8).Select(number => Specs.Service($"web{number}")));
+        _cluster.PowerOff("a");
+        _cluster.Settle(ProofMs);
+        Assert.Equal(8, _cluster.State.ReplicasOn("b").Live);
+
+        _cluster.Boot("a");
+        _cluster.Settle(70_000);
+
+        Assert.Equal((4, 4), (_cluster.State.ReplicasOn("a").Live, _cluster.State.ReplicasOn("b").Live));
+        Assert.Null(_cluster.State.Nodes["a"].Absence);
+    }
+
     private List<string> NodesOf(string service) =>
         [.. _cluster.Live(service).Select(replica => replica.NodeId).Order(StringComparer.Ordinal)];
 }
