@@ -38,7 +38,8 @@ public static class FormatLevel
 
     /// <summary>
     /// The sixth level. It adds the open questions of stacks, and the origins of their variables. It also adds the open
-    /// ports of replicas, the former constraints of services, and jobs that a rollback has skipped.
+    /// ports of replicas, the former constraints of services, jobs that a rollback has skipped, and the conditions of
+    /// nodes.
     /// </summary>
     public const int Sixth = 6;
 

@@ -26,4 +26,7 @@ public static class NodeStates
     /// </summary>
     public static long FindEndOfReboot(this Node node) => !node.IsShuttingDown() ? 0
         : node.Status == NodeStatus.NodeDown ? node.StatusSinceMs + RebootMs : long.MaxValue;
+
+    /// <summary>Returns whether the node has reported nothing that keeps it from working.</summary>
+    public static bool IsFit(this Node node) => node.Condition is null;
 }

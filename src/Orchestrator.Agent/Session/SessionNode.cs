@@ -148,6 +148,8 @@ internal sealed class SessionNode(
         Volumes = { Data.Stored }, Replaced = { Data.Replaced }, FormerIds = { _formerIds ?? [] },
         Surroundings = Surroundings.Found, EgressRefusals = { dataPlane.Egress.Refusals.Report() },
         DiskIsLow = disks.IsLow,
+        Condition = Standby.StartObstacle is not { } obstacle ? null
+            : new NodeCondition { Kind = NodeConditionKind.NodeFull, Message = obstacle },
     };
 
     public void Apply(StandbyOrders orders) => Standby.Apply(orders);

@@ -25,7 +25,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     private volatile IReadOnlyList<FollowedGroup> _followed = [];
     private volatile IReadOnlyList<PooledVolume> _stored = [];
     private volatile IReadOnlyList<string> _arrivals = [];
-    private volatile string? _obstacle, _warning;
+    private volatile string? _obstacle, _startObstacle, _warning;
     private volatile bool _isReadOnly;
 
     public IEnumerable<string> Troubles => _troubles.Values.Distinct().Select(text => $"the pool fails: {text}")
@@ -95,6 +95,9 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     private Task TendAsync(string name, int periodMs, Action step, CancellationToken stop) => RepeatAsync(
         name, periodMs, () => IsWritable ? Task.Run(step, stop) : Task.CompletedTask, null, stop);
 
+    /// <summary>The reason why no container can start on this machine, or null.</summary>
+    public string? StartObstacle => _startObstacle;
+
     private bool IsWritable => parts.Volumes.Pool.IsOpen && !_isReadOnly;
 
     private async Task RecoverAsync(PoolRecovery recovery, CancellationToken stop)
@@ -104,7 +107,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             parts.Logger.LogWarning("the pool had turned read-only; its containers were killed, and it works again");
     }
 
-    private void ReadObstacle() => _obstacle = parts.Engine.StartRoom.FindObstacle()
+    private void ReadObstacle() => _obstacle = (_startObstacle = parts.Engine.StartRoom.FindObstacle())
         ?? (_isReadOnly ? "its pool has turned read-only" : null);
 
     private void TendArrivals(ArrivalCleaning cleaning)

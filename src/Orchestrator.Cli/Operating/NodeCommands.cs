@@ -155,6 +155,7 @@ internal static class NodeCommands
     {
         NodeStatus.NodeReady when node.IsSilent() => $"silent for {Text.Age(node.SilentSinceMs)}",
         NodeStatus.NodeReady when node.IsShuttingDown() => "shutting down",
+        NodeStatus.NodeReady when !node.IsFit() => "ready (full)",
         NodeStatus.NodeReady => "ready",
         NodeStatus.NodeDown => $"down for {Text.Age(node.StatusSinceMs)}{(node.CutOff ? ", partition?" : "")}",
         _ => "unknown",

@@ -41,6 +41,8 @@ internal sealed class MachineReports
         Volumes = { report.Volumes.Take(VolumesMost).Where(HoldingsCheck.IsGood).DistinctBy(v => v.Name) },
         Replaced = { report.Replaced.Take(VolumesMost).Where(HoldingsCheck.IsGood) },
         DiskIsLow = report.DiskIsLow,
+        Condition = report.Condition is not { Kind: NodeConditionKind.NodeFull } full ? null
+            : new NodeCondition { Kind = full.Kind, Message = ShortText.Line(full.Message, MessageMost) },
         FormerIds = { Few(report.FormerIds) },
         Surroundings = report.Surroundings is not { } around ? null
             : new() { Hosts = { Few(around.Hosts) }, Routes = { Few(around.Routes) } },

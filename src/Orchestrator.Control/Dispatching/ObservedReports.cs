@@ -73,5 +73,5 @@ internal sealed class ObservedReports(LeaderProposals proposals)
 
     private static Actor ActorOf(IEnumerable<Operation> reports) =>
         Actors.Agents(reports.Select(r => r.SetObserved?.NodeId ?? r.SetPrepared?.NodeId ?? r.SetPathKind?.NodeId
-            ?? r.InheritVolume?.NodeId ?? r.SetSurroundings?.NodeId ?? r.ReportCopy.NodeId));
+            ?? r.InheritVolume?.NodeId ?? r.SetSurroundings?.NodeId ?? r.SetCondition?.NodeId ?? r.ReportCopy.NodeId));
 }

@@ -77,7 +77,7 @@ public sealed class NodeNetworks : IDisposable
             throw new ArgumentException(refusal, nameof(plan));
         return OnHost(route =>
         {
-            Save(_records with { Plan = plan });
+            SavePlan(_records with { Plan = plan });
             return Ensure(route, plan);
         }, cancellationToken);
     }
@@ -287,9 +287,27 @@ public sealed class NodeNetworks : IDisposable
         Save(_records with { Containers = rest });
     }
 
+    // A full disk must not keep the ports of new stacks closed. The servers send the plan again after a restart.
+    private void SavePlan(NetworkRecords records)
+    {
+        try
+        {
+            Save(records);
+        }
+        catch (IOException)
+        {
+            Take(records);
+        }
+    }
+
     private void Save(NetworkRecords records)
     {
         records.Save(_path);
+        Take(records);
+    }
+
+    private void Take(NetworkRecords records)
+    {
         if (!ReferenceEquals(records.Plan, _records.Plan) && LocalNetworks(records.Plan) is var networks && !networks.SequenceEqual(Networks))
             (Networks, Ipv6) = (networks, new Ipv6Map(networks.Select(n => n.Network)));
         if (!ReferenceEquals(records.Containers, _records.Containers))

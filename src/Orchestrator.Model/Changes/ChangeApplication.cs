@@ -147,6 +147,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.UpdateImage => UpdateChanges.Update(draft, operation.UpdateImage),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),
+        Operation.KindOneofCase.SetCondition => NodeChanges.SetCondition(draft, operation.SetCondition),
         Operation.KindOneofCase.SetSurroundings => NodeChanges.SetSurroundings(draft, operation.SetSurroundings),
         Operation.KindOneofCase.StartRun => Runs.Start(draft, operation.StartRun),
         Operation.KindOneofCase.StopRun => Runs.Stop(draft, operation.StopRun.RunId),

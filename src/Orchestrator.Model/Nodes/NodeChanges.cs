@@ -87,6 +87,16 @@ internal static class NodeChanges
         return null;
     }
 
+    public static Refusal? SetCondition(Draft draft, SetCondition set)
+    {
+        if (draft.Level < FormatLevel.Sixth)
+            return Refuse.Conflict(LevelErrors.TooEarly("the condition of a node"));
+        if (draft.Node(set.NodeId) is not { } node)
+            return Unknown(set.NodeId);
+        draft.Put(new Node(node) { Condition = set.Condition?.Clone() });
+        return null;
+    }
+
     public static Refusal? AnnounceStop(Draft draft, AnnounceStop announce)
     {
         if (draft.Level < FormatLevel.Fourth)

@@ -62,9 +62,10 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
     public Rank RankOf(Candidate candidate) =>
         new Rank(Fails(candidate), Packs ? 0 : Counts.Weight(candidate.Node.Id), candidate.Rank, Packs);
 
-    /// <summary>Returns whether replicas failed to start on the node lately, so that all other nodes come before
-    /// it.</summary>
-    public bool Fails(Candidate candidate) => StartFailures.ComesLast(candidate.Node, serviceId, NowMs);
+    /// <summary>Returns whether replicas cannot start on the node or failed there lately, so that all other nodes come
+    /// before it. It is not refused, because all nodes may have the same trouble.</summary>
+    public bool Fails(Candidate candidate) =>
+        !candidate.Node.IsFit() || StartFailures.ComesLast(candidate.Node, serviceId, NowMs);
 
     public void PlaceOn(Candidate candidate)
     {
