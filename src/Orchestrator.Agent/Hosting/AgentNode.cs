@@ -42,7 +42,6 @@ namespace Orchestrator.Agent.Hosting;
 /// </summary>
 public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 {
-    private const int RaisedOomScore = 500;
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
 
     private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
@@ -232,15 +231,16 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Owners = new(engine, new(Path.Combine(options.RunDirectory, "shm")), options.Time),
         };
 
-    // If this process cannot lower its own score, the containers get a higher one. The kernel then also kills them
-    // first.
-    private EngineOptions OptionsForEngine() =>
-        new(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
+    private EngineOptions OptionsForEngine()
+    {
+        OomScore.TryProtect();
+        return new EngineOptions(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
         {
             MemoryBytes = Machine.Ceiling(options, MachineMemory.ReadBytes()),
             PoolBytes = options.PoolBytes,
-            OomScore = OomScore.TryProtect() ? 0 : RaisedOomScore,
+            OomScore = OomScores.Usual,
         };
+    }
 
     private IngressLauncher LauncherForHttp() =>
         new(Path.Combine(options.DataDirectory, "http"), options.CgroupParent, options.HttpSettings)

@@ -72,6 +72,9 @@ internal interface IReplicaMachine
     /// <summary>Returns whether processes of an ended container may still write to its volumes.</summary>
     bool HasProcesses(string replicaId);
 
+    /// <summary>Returns false if an ended container has surely stayed below its own limit of memory.</summary>
+    bool HasMetOwnLimit(string replicaId) => true;
+
     /// <summary>Returns the single files that an ended container has mounted and may have written to.</summary>
     IEnumerable<string> FindChangedFiles(Assignment replica) => [];
 

@@ -393,6 +393,7 @@ internal sealed class ReplicaRunner : IDisposable
         var exit = ReplicaOutcome.ExitOf(Container?.Record);
         var outcome = _deadline.Judge(ReplicaOutcome.Of(Observed, _goal, exit, _unhealthy, Now), Assignment.Spec.Job);
         outcome = _hooks.Judge(outcome, _goal).ExcuseLoss(exit, Assignment.Spec);
+        outcome.NodeLackedMemory = outcome.OomKilled && !_machine.HasMetOwnLimit(Id);
         outcome.ChangedFiles.Add(_machine.FindChangedFiles(Assignment));
         // If the replica's lease is over, the process that supervises containers (`orc-runtime keeper`) may have killed
         // the container before this agent could stop it. In this case, too, the replica is reported as stopped by its

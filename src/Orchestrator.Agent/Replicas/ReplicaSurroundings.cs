@@ -261,6 +261,8 @@ internal sealed class ReplicaSurroundings(
     private void Create(Assignment replica, ContainerOptions options)
     {
         CheckData(replica);
+        var score = OomScores.Of(replica.Spec, Engine.MemoryBytes ?? MachineMemory.ReadBytes());
+        options = options with { OomScoreAdj = score };
         ContainerMount Separate(ContainerMount mount) =>
             mount is BindMount bind && Files.IsCopy(bind.Source) ? Secrets.Copy(replica.ReplicaId, bind) : mount;
         if (options.Isolation != IsolationLevel.None)
@@ -354,6 +356,9 @@ internal sealed class ReplicaSurroundings(
             return true;
         }
     }
+
+    public bool HasMetOwnLimit(string replicaId) =>
+        Engine.Find(replicaId) is not { IsReleased: false } ended || Engine.CgroupOf(ended).HasMetMemoryLimit();
 
     public IEnumerable<string> FindChangedFiles(Assignment replica) => Engine.Find(replica.ReplicaId) is { } ended
         ? Paths.FindChangedFiles(replica, ended.Record.CreatedAtUnixMs) : [];

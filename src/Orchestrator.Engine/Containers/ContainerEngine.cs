@@ -43,6 +43,9 @@ public sealed class ContainerEngine : IDisposable
 
     public StartRoom StartRoom { get; }
 
+    /// <inheritdoc cref="EngineOptions.MemoryBytes"/>
+    public long? MemoryBytes => _options.MemoryBytes;
+
     public ICollection<Container> Containers => _containers.Values;
 
     /// <summary>The reason why the memory of all containers together is not limited, or null.</summary>

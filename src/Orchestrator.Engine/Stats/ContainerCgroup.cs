@@ -34,6 +34,9 @@ public sealed class ContainerCgroup
         }
     }
 
+    /// <inheritdoc cref="Cgroup.HasMetMemoryLimit"/>
+    public bool HasMetMemoryLimit() => _group.HasMetMemoryLimit();
+
     public void Thaw() => _freezer.Thaw();
 
     public bool IsFrozen => _freezer.IsFrozen;

@@ -88,6 +88,19 @@ public sealed class Cgroup(CgroupLayout layout, string path)
         return at >= 0 && Utf8Parser.TryParse(text[(at + 9)..], out long kills, out _) ? kills : 0;
     }
 
+    /// <summary>Returns false if the cgroup has surely stayed below its own limit of memory. The kernel has then killed
+    /// its processes for the limit of a parent, or because the machine had no memory.</summary>
+    public bool HasMetMemoryLimit()
+    {
+        if (layout.Find("memory") is not { } found)
+            return true;
+        var directory = found.Hierarchy.Directory(Path);
+        string[] Read(string name) =>
+            File.Exists($"{directory}/{name}") ? File.ReadAllLines($"{directory}/{name}") : [];
+        return found.IsUnified ? !Read("memory.events").Contains("oom 0")
+            : Read("memory.failcnt") is not ["0"] || Read("memory.memsw.failcnt") is not ([] or ["0"]);
+    }
+
     /// <summary>Returns nothing for a missing directory, because the keeper removes its cgroups at any time.</summary>
     public static string[] ListChildren(string directory)
     {

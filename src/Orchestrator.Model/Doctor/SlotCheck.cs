@@ -23,9 +23,13 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
 
     public static bool IsLost(Node? node) => node is { Status: NodeStatus.NodeDown, Availability: Availability.Active };
 
-    public static string EndOf(Replica ended) =>
-        ended is { Observed.OomKilled: true, Spec.Limits.MemoryBytes: > 0 and var limit }
-            ? $"out of memory at its limit of {Amount.Bytes(limit)}" : RestartRule.Reason(ended);
+    public static string EndOf(Replica ended) => ended switch
+    {
+        { Observed.NodeLackedMemory: true } => "out of memory, because its node had none left",
+        { Observed.OomKilled: true, Spec.Limits.MemoryBytes: > 0 and var limit } =>
+            $"out of memory at its limit of {Amount.Bytes(limit)}",
+        _ => RestartRule.Reason(ended),
+    };
 
     public bool Serves(Service service) => slot.All.Any(replica => ReplicaStatuses.Serves(state, service, replica));
 
@@ -111,7 +115,7 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
 
     private static (RemedyKind, string) RemedyFor(Replica ended, Service service) => ended switch
     {
-        { Observed.OomKilled: true, Spec.Limits.MemoryBytes: > 0 } =>
+        { Observed: { OomKilled: true, NodeLackedMemory: false }, Spec.Limits.MemoryBytes: > 0 } =>
             (RemedyKind.RaiseMemory, "raise mem_limit or deploy.resources.limits.memory, and apply the file"),
         { Observed.OomKilled: true } => (RemedyKind.EditStack,
             "its machine lacks memory; set deploy.resources.reservations.memory, so that it gets a node with room"),

@@ -29,7 +29,7 @@ public static class ObservedCheck
         var observed = report.Observed;
         var foreign = observed.Addresses.Where(a => !IsOf(state, nodeId, a.Key, a.Value)).ToList();
         if (foreign.Count == 0 && observed.Message.Length == 0 && observed.ChangedFiles.Count == 0
-            && observed.OpenPorts.Count + observed.MissingPorts.Count == 0)
+            && observed.OpenPorts.Count + observed.MissingPorts.Count == 0 && !observed.NodeLackedMemory)
             return report;
         foreach (var (network, address) in foreign.Where(a => state.Networks.ContainsKey(a.Key)))
             remarks.Add($"replica {report.ReplicaId}: {ShortText.Of(address, 50)} is no address of this node on network {network}");
@@ -39,6 +39,7 @@ public static class ObservedCheck
         foreach (var (network, _) in foreign)
             next.Addresses.Remove(network);
         PortReports.Limit(next, state.FormatLevel);
+        next.NodeLackedMemory &= state.FormatLevel >= FormatLevel.Sixth;
         next.ChangedFiles.Clear();
         if (state.FormatLevel >= FormatLevel.Fourth && state.Replicas.TryGetValue(report.ReplicaId, out var replica))
             next.ChangedFiles.Add(DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)
