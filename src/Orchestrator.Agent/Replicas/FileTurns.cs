@@ -43,6 +43,9 @@ internal sealed class FileTurns(Func<IReadOnlyList<ReplicaRunner>> all, TimeProv
         }
     }
 
+    /// <summary>Takes the files only if no other replica uses them.</summary>
+    public bool TryTake(ReplicaRunner next) => Obstacle(next) is null;
+
     private (ReplicaRunner Before, string File)? Obstacle(ReplicaRunner next)
     {
         lock (_lock)

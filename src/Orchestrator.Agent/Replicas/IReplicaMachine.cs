@@ -45,6 +45,12 @@ internal interface IReplicaMachine
     /// <returns>Completes when the process runs.</returns>
     Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken);
 
+    /// <summary>True if the machine can run an ended container again.</summary>
+    bool Renews => false;
+
+    /// <summary>Makes an ended container ready for another start, with its addresses, secrets and files.</summary>
+    Task RenewAsync(string replicaId) => throw new NotSupportedException();
+
     /// <summary>Returns a task that completes when a replica ends that this sidecar has joined. Returns null for other
     /// replicas.</summary>
     Task? FindEndOfOwner(string replicaId) => null;

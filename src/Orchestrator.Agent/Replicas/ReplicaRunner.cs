@@ -13,7 +13,7 @@ namespace Orchestrator.Agent.Replicas;
 
 /// <summary>Brings one replica to the state that the servers want. It repeats a loop: read the facts about the replica,
 /// then do the next step that follows from them.</summary>
-internal sealed class ReplicaRunner : IDisposable
+internal sealed partial class ReplicaRunner : IDisposable
 {
     private static readonly Backoff Retries = new Backoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan s_leasePause = TimeSpan.FromMilliseconds(100);
@@ -190,7 +190,10 @@ internal sealed class ReplicaRunner : IDisposable
 
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private ReplicaFacts Facts => new(Observed.State, _goal, Container?.State, MustEnd, _released);
+    private ReplicaFacts Facts => new(Observed.State, _goal, Container?.State, MustEnd, _released)
+    {
+        Renews = FindRestart() is not null,
+    };
 
     private bool MustEnd => _unhealthy is not null || _fenced || _stopsForSuccessor || _deadline.IsPassed
         || HasLostOwner || _hooks.StartFailure is not null;
@@ -284,6 +287,7 @@ internal sealed class ReplicaRunner : IDisposable
         ReplicaStep.Start => StartAsync(cancellationToken),
         ReplicaStep.NoteRunning => CompleteStartAsync(cancellationToken),
         ReplicaStep.Stop => StopAsync(Container!, cancellationToken),
+        ReplicaStep.Renew => RenewAsync(cancellationToken),
         ReplicaStep.Finish => FinishAsync(),
         ReplicaStep.Release => ReleaseAsync(),
         ReplicaStep.Remove => _machine.RemoveAsync(Id),

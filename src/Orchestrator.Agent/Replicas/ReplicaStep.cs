@@ -17,6 +17,9 @@ public enum ReplicaStep
     NoteRunning,
     Stop,
 
+    /// <summary>Run the ended container again, because no leader can replace the replica.</summary>
+    Renew,
+
     /// <summary>Set the final state, because no process of the replica runs any more.</summary>
     Finish,
 
@@ -34,6 +37,9 @@ public enum ReplicaStep
 public readonly record struct ReplicaFacts(ReplicaState State, ReplicaGoal ReplicaGoal, ContainerState? Container,
     bool Unhealthy, bool Released)
 {
+    /// <summary>True if the container has ended, and its node must start it again without a leader.</summary>
+    public bool Renews { get; init; }
+
     public static ReplicaGoal GoalOf(Assignment assignment) =>
         assignment.Desired == DesiredState.DesiredRunning ? ReplicaGoal.Run : ReplicaGoal.Shutdown;
 
@@ -51,6 +57,8 @@ public readonly record struct ReplicaFacts(ReplicaState State, ReplicaGoal Repli
         if (IsFinal(State))
             return alive ? ReplicaStep.Stop : !Released ? ReplicaStep.Release : ReplicaGoal == ReplicaGoal.Remove
                 ? ReplicaStep.Remove : ReplicaStep.Wait;
+        if (Renews && !alive && ReplicaGoal == ReplicaGoal.Run)
+            return ReplicaStep.Renew;
         if (ReplicaGoal != ReplicaGoal.Run || Unhealthy)
             return alive ? ReplicaStep.Stop : ReplicaStep.Finish;
         return Container switch

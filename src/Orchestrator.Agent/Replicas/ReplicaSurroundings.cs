@@ -236,6 +236,10 @@ internal sealed class ReplicaSurroundings(
         return attachment;
     }
 
+    public bool Renews => true;
+
+    public Task RenewAsync(string replicaId) => Engine.RenewAsync(Engine.Find(replicaId)!);
+
     public Task? FindEndOfOwner(string replicaId) => Owners.FindEndOfOwner(replicaId);
 
     // The rules belong to the interfaces of the replica that has made the network.

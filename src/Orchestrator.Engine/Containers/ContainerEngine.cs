@@ -141,6 +141,22 @@ public sealed class ContainerEngine : IDisposable
         return _containers[container.Id] = new Container(container.Directory, record);
     }
 
+    /// <summary>Prepares another run of an ended container with the options that it has.</summary>
+    public async Task<Container> RenewAsync(Container container)
+    {
+        await container.Ended;
+        await _state.DeleteAsync(container.Record);
+        var record = container.Record with
+        {
+            State = ContainerState.Created,
+            StartedAtUnixMs = 0,
+            Process = null,
+            Exit = null,
+        };
+        record.Save(Container.RecordPath(container.Directory));
+        return _containers[container.Id] = new Container(container.Directory, record);
+    }
+
     /// <summary>Removes the cgroup and the runtime state of an ended container. Its files stay, so that it can be
     /// started again.</summary>
     public async Task ReleaseProcessAsync(Container container)

@@ -29,7 +29,8 @@ public static class ObservedCheck
         var observed = report.Observed;
         var foreign = observed.Addresses.Where(a => !IsOf(state, nodeId, a.Key, a.Value)).ToList();
         if (foreign.Count == 0 && observed.Message.Length == 0 && observed.ChangedFiles.Count == 0
-            && observed.OpenPorts.Count + observed.MissingPorts.Count == 0 && !observed.NodeLackedMemory)
+            && observed.OpenPorts.Count + observed.MissingPorts.Count == 0
+            && observed is { NodeLackedMemory: false, Restarts: 0 })
             return report;
         foreach (var (network, address) in foreign.Where(a => state.Networks.ContainsKey(a.Key)))
             remarks.Add($"replica {report.ReplicaId}: {ShortText.Of(address, 50)} is no address of this node on network {network}");
@@ -40,6 +41,7 @@ public static class ObservedCheck
             next.Addresses.Remove(network);
         PortReports.Limit(next, state.FormatLevel);
         next.NodeLackedMemory &= state.FormatLevel >= FormatLevel.Sixth;
+        next.Restarts = state.FormatLevel >= FormatLevel.Sixth ? Math.Max(0, next.Restarts) : 0;
         next.ChangedFiles.Clear();
         if (state.FormatLevel >= FormatLevel.Fourth && state.Replicas.TryGetValue(report.ReplicaId, out var replica))
             next.ChangedFiles.Add(DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)

@@ -47,6 +47,8 @@ public static class ReplicaText
         var ended = failed && !words.Contains("exit", StringComparison.OrdinalIgnoreCase)
             ? replica.Observed!.OomKilled ? "out of memory" : $"exit code {replica.Observed.ExitCode}"
             : "";
+        if (words.Length == 0 && replica.Observed is { State: ReplicaState.Running, Restarts: > 0 and var restarts })
+            return FormattableString.Invariant($"restarts by its node while no server answered: {restarts}");
         return string.Join(": ", new[] { ended, words }.Where(t => t.Length > 0));
     }
 
