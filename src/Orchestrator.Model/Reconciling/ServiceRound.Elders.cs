@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Reconciling;
 
 /// <summary>This part keeps the last good version of a slot alive while its successor fails or has no place. Its
@@ -34,7 +36,7 @@ internal sealed partial class ServiceRound
     {
         var last = view.All.LastOrDefault(r => !IsCurrent(r) && r.IsPlaced() && service.VersionOf(r)?.Good == true);
         if (last is null || last.Spec.Mode != service.Spec.Mode || service.Spec.Job is not null
-            || !MeetsDemands(last) || IsGivenUp(last))
+            || last.Spec.IsFenced() || !MeetsDemands(last) || IsGivenUp(last))
             return null;
         var old = view.All.Where(replica => !IsCurrent(replica)).ToLookup(r => r.SpecRevision == last.SpecRevision);
         var up = old[true].Where(view.Up.Contains).ToList();

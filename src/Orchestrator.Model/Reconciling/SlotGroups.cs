@@ -27,7 +27,8 @@ internal sealed class SlotGroups(ClusterState state, Service service, Moves move
     /// order.</summary>
     public IEnumerable<Replica> InOrder(IEnumerable<Replica> alike) =>
         alike.OrderByDescending(r => r.IsServing()).ThenByDescending(r => service.VersionOf(r)?.Good == true)
-            .ThenBy(moves.MustLeave).ThenByDescending(r => r.State()).ThenByDescending(IsConfirmed);
+            .ThenBy(r => r.FailuresInRow > 0).ThenBy(moves.MustLeave).ThenByDescending(r => r.State())
+            .ThenByDescending(IsConfirmed);
 
     /// <summary>Returns whether the replica's node confirms its state. A backup can list a replica as running that has
     /// ended since, so the node must also have returned after a restore.</summary>

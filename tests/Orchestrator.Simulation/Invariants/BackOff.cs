@@ -31,7 +31,11 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         // waited for its image either, because a failed pull of the new version must not delay the old one. While the
         // new version waits for its image, the old one can restart, and then only its own failures count.
         var isCurrent = created.SpecRevision == entry.State.Services[created.ServiceId].SpecRevision;
-        var last = before.ReplicasOf(created.ServiceId).Slot(created.Slot).All
+        // An earlier version may also have moved while the new one waited, and has then ended before it.
+        var all = before.ReplicasOf(created.ServiceId).Slot(created.Slot).All;
+        var ownEndMs = all.LastOrDefault(r => r.SpecRevision == created.SpecRevision)?.Observed?.FinishedMs ?? 0;
+        var last = all.Where(r => r.SpecRevision == created.SpecRevision || !(r.Observed?.FinishedMs is > 0 and var end
+                && end < ownEndMs && r.Desired == DesiredState.DesiredShutdown))
             .LastOrDefault(r => r.SpecRevision == created.SpecRevision
                 || (isCurrent && r.Preparation is null && !service.HasNoTraffic()
                     && !service.HasNoTraffic(r.SpecRevision)));

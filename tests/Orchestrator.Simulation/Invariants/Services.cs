@@ -52,6 +52,11 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             && all.Exists(r => r.IsServing()
                 && r.WhyWaiting() is ReplicaReason.WaitsToMove or ReplicaReason.KeptAvailable))
             return "";
+        // A constraint that no node meets stops nothing, and one slot at a time looks for a place.
+        if (all.Exists(r => r.IsServing() && r.WhyWaiting() == ReplicaReason.WaitsToMove
+                && !state.Nodes[r.NodeId].IsDraining())
+            && state.ReplicasOf(service.Id).All.Any(r => r.IsLive() && r.HasNoPlace()))
+            return "";
         // The only attempt of a job must not start again elsewhere, so a drain without a deadline waits for its end.
         if (Serving(state, service, number) is { OneAttempt: true } attempt && IsReal(attempt)
             && attempt.SpecRevision == service.SpecRevision

@@ -65,13 +65,18 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
                 var isMoving = up.Exists(r => r.IsPlaced() && IsLeaving(state, service, r));
                 if (up.Count > 4 || (service.Rollout?.WithoutTraffic.Count is null or 0
                     && up.CountBy(r => r.SpecRevision).Any(version => version.Value > 2))
-                    || up.Where(r => r.IsServing() && !IsLeaving(state, service, r))
+                    || up.Where(r => r.IsServing() && !IsLeaving(state, service, r) && !IsUnconfirmed(state, r, up))
                         .CountBy(r => (KeepsOld(service) || isMoving ? r.SpecRevision : 0, LimitsOf(service, r)))
                         .Any(c => c.Value > 1))
                     throw Violation($"{service.Id}.{number} has {up.Count} replicas, {up.Count(r => r.IsServing())} serve: {string.Join(' ', up.Select(r => r.Id))}");
             }
         }
     }
+
+    // Nobody knows whether a replica on a silent node serves, so one of another version does not stop for it.
+    private static bool IsUnconfirmed(ClusterState state, Replica replica, List<Replica> up) =>
+        state.Nodes.GetValueOrDefault(replica.NodeId).IsSilent()
+        && up.Exists(other => other.SpecRevision != replica.SpecRevision);
 
     // If the two versions of a blue-green rollout have different modes, the old one has the slots of its own mode.
     private static bool IsOtherMode(Service service) => service.HasNoTraffic()
