@@ -25,7 +25,14 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
         foreach (var each in volumes)
             caller.Need(Right.Own, each.Stack);
         var streams = new VolumeStreams(work.Streams);
-        var keeps = await Task.WhenAll(volumes.Select(each => ExamineAsync(streams, each, node, cancellation)));
+        var found = await Task.WhenAll(volumes.Select(each => ExamineAsync(streams, each, node, cancellation)));
+        if (found[0] is null)
+            throw Refusals.Precondition(
+                $"node {node.Hostname} has no files of volume {volume.Name}; `orc volume replaced` and `orc volume "
+                + $"history {volume.Name}` list other copies, and `orc volume failover {volume.Name}` uses a standby");
+        // Another volume without files here cannot follow, and its service names its own way out afterwards.
+        var keeps = found.OfType<KeepVolume>().ToList();
+        volumes.RemoveAll(each => !keeps.Exists(keep => keep.Name == each.Name));
         CheckDoubt(state, volume, keeps[0]);
         var answer = Describe(state, volumes, node);
         if (request.Token.Length == 0)
@@ -41,7 +48,7 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
         return answer;
     }
 
-    private static async Task<KeepVolume> ExamineAsync(
+    private static async Task<KeepVolume?> ExamineAsync(
         VolumeStreams streams, Volume volume, Node node, CancellationToken cancellation)
     {
         var copy = volume.On(node.Id)!;
@@ -51,11 +58,8 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
         // An agent of an earlier release does not know the request, and checks the arrival at the next start.
         var found = (await streams.AskAsync(node, call, cancellation)).Found
             ?? new FoundFiles { Exist = true, Arrival = copy.Arrival };
-        if (!found.Exist || !DataIdentities.IsGood(found.Identity))
-            throw Refusals.Precondition(
-                $"node {node.Hostname} has no files of volume {volume.Name}; `orc volume replaced` and `orc volume "
-                + $"history {volume.Name}` list other copies, and `orc volume failover {volume.Name}` uses a standby");
-        return new KeepVolume { Name = volume.Name, NodeId = node.Id, Arrival = found.Arrival, Found = found.Identity };
+        return !found.Exist || !DataIdentities.IsGood(found.Identity) ? null
+            : new KeepVolume { Name = volume.Name, NodeId = node.Id, Arrival = found.Arrival, Found = found.Identity };
     }
 
     internal static void CheckDoubt(ClusterState state, Volume volume, KeepVolume keep)

@@ -13,7 +13,11 @@ internal sealed class KeepCommand(string name, string nodeId) : VolumeCommand
         var state = call.State;
         var volume = VolumeLookup.Copy(state, name, nodeId).Volume;
         var volumes = CopyChoice.Together(state, volume, nodeId);
-        var keeps = volumes.ConvertAll(each => Examine(call, each));
+        var found = volumes.ConvertAll(each => Examine(call, each));
+        if (found[0] is null)
+            throw CommandCall.Refusal($"node {nodeId} has no files of volume {volume.Name}");
+        var keeps = found.OfType<KeepVolume>().ToList();
+        volumes.RemoveAll(each => !keeps.Exists(keep => keep.Name == each.Name));
         VolumeChoice.CheckDoubt(state, volume, keeps[0]);
         foreach (var each in volumes)
             foreach (var other in CopyChoice.GivenUpFor(each, each.On(nodeId)!))
@@ -24,7 +28,7 @@ internal sealed class KeepCommand(string name, string nodeId) : VolumeCommand
         yield return call.Propose([.. keeps.Select(keep => new Operation { KeepVolume = keep })]);
     }
 
-    private KeepVolume Examine(CommandCall call, Volume volume)
+    private KeepVolume? Examine(CommandCall call, Volume volume)
     {
         var (copy, pool) = (volume.On(nodeId)!, call.Reach(nodeId).Pool);
         if (copy.Held.Length > 0)
@@ -32,6 +36,6 @@ internal sealed class KeepCommand(string name, string nodeId) : VolumeCommand
         pool.TrySettle(volume.Name, copy.Arrival);
         return pool.Files.GetValueOrDefault(volume.Name) is { } files
             ? new KeepVolume { Name = volume.Name, NodeId = nodeId, Arrival = files.Arrival, Found = files.Identity }
-            : throw CommandCall.Refusal($"node {nodeId} has no files of volume {volume.Name}");
+            : null;
     }
 }
