@@ -28,7 +28,7 @@ internal sealed class KeptRoom
 
     public IEnumerable<Filter> FiltersOf(string serviceId, ServiceSpec spec) =>
         _byNode.Count == 0 || spec.Reservations is null ? []
-        : [new Filter("keeps its room for a service whose data is there", node => Leaves(node, serviceId, spec))];
+        : [new Filter("has room only for waiting services with data there", node => Leaves(node, serviceId, spec))];
 
     private Node? FindHome(Wanted wanted)
     {

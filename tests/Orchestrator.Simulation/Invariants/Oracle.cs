@@ -27,6 +27,14 @@ internal static class Oracle
                 .Any(p => live.Any(r => r.Spec.Ports.Any(q => q.Published == p.Published)));
     }
 
+    /// <summary>Returns whether another service waits with a reservation, and has the data of that slot on the node.
+    /// </summary>
+    public static bool KeepsRoom(ClusterState state, Service service, Node node) =>
+        state.Volumes.Values.SelectMany(volume => volume.Copies).Where(copy => copy.NodeId == node.Id)
+            .SelectMany(copy => copy.Users).Where(user => user.ServiceId != service.Id)
+            .SelectMany(user => state.ReplicasOf(user.ServiceId).Slot(user.Slot).All)
+            .Any(replica => replica.IsLive() && !replica.IsPlaced() && replica.Spec.Reservations is not null);
+
     /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
     /// that the service does not use yet. A copy that another service still has comes first.</summary>
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)

@@ -90,7 +90,11 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
     {
         var (reason, message) = (newest.WhyWaiting(), newest.Message);
         if (reason == ReplicaReason.NoNode)
-            return state.Nodes.Values.FirstOrDefault(n => MayHave(service, newest.Slot, n) && Oracle.Fits(state, Asked(service, newest), n) && Oracle.HasData(state, service, newest.Spec, newest.Slot, n)) is { } node ? $"says '{message}', but {node.Id} has room" : "";
+            return state.Nodes.Values.Where(n => !Oracle.KeepsRoom(state, service, n))
+                .FirstOrDefault(n => MayHave(service, newest.Slot, n)
+                    && Oracle.Fits(state, Asked(service, newest), n)
+                    && Oracle.HasData(state, service, newest.Spec, newest.Slot, n))
+                is { } node ? $"says '{message}', but {node.Id} has room" : "";
         if (reason is ReplicaReason.Dependency or ReplicaReason.RoomIsMade)
             return service.Spec.DependsOn.Count > 0 ? "" : $"says '{message}', but needs nobody";
         if (!newest.IsLive() && (reason == ReplicaReason.NotRestarted || newest.State() == ReplicaState.Complete))
