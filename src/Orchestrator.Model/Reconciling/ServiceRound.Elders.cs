@@ -41,7 +41,9 @@ internal sealed partial class ServiceRound
         var old = view.All.Where(replica => !IsCurrent(replica)).ToLookup(r => r.SpecRevision == last.SpecRevision);
         var up = old[true].Where(view.Up.Contains).ToList();
         var isWanted = up.Count > 0 || !WasStopped(last);
-        var mayRunBeside = MayStartBeside(last) || up.Append(last).Any(_moves.MustLeave);
+        // After its end on a drained node, the next elder would have no move that lets it run beside the new version.
+        var mayRunBeside = MayStartBeside(last) || up.Exists(_moves.MustLeave)
+            || (_moves.MustLeave(last) && !round.IsDrained(last));
         return isWanted && mayRunBeside && old[false].All(view.Ended.Contains) ? last : null;
     }
 

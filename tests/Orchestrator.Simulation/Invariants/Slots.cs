@@ -86,6 +86,7 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
     private static bool IsLeaving(ClusterState state, Service service, Replica replica) =>
         replica.Rebalancing || state.Nodes.GetValueOrDefault(replica.NodeId)
             is not { } node || node.IsDraining() || !Oracle.Allows(service.Spec, node)
+        || !Oracle.Allows(service.SpecOf(replica), node)
         || (service.Spec.Mode == ServiceMode.Global && AskedSlots.SlotOf(node) != replica.Slot);
 
     // With start-first, the old replica serves until the new one has proved itself. A stop-first rollback may find such

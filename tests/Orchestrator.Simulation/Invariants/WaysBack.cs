@@ -11,6 +11,8 @@ namespace Orchestrator.Simulation.Invariants;
 /// gives no data an earlier image after a later one has proved itself there.</summary>
 internal sealed class WaysBack(SimulatedCluster cluster) : Invariant(cluster)
 {
+    private const long RaceMs = 100;
+
     private readonly HashSet<(string ServiceId, string Image)> _proven = [];
     private readonly Dictionary<string, ulong> _returnedJobs = [];
 
@@ -37,6 +39,10 @@ internal sealed class WaysBack(SimulatedCluster cluster) : Invariant(cluster)
             _proven.Add((service.Id, spec.Container.Image));
     }
 
+    // A rollback that was planned before this undo has only kept the version that ran then.
+    private static bool WasJustUndone(Service service, string image, long nowMs) => service.IsRollback()
+        && service.History is [.., var left] && left.Spec.Container.Image == image && nowMs - left.ReplacedMs < RaceMs;
+
     private void CheckVersion(Service old, Service now, Change change)
     {
         _returnedJobs.Remove(now.Id);
@@ -45,6 +51,7 @@ internal sealed class WaysBack(SimulatedCluster cluster) : Invariant(cluster)
             || change.Operations.Any(each => each.SetRollout is { RollsBack: true } set && set.ServiceId == now.Id);
         var (from, to) = (old.Spec.Container.Image, now.Spec.Container.Image);
         if ((put is not null || isAutomatic) && from != to && !_proven.Contains((now.Id, to))
+            && !WasJustUndone(old, to, change.NowMs)
             && old.History.Any(version => version.Spec.Container.Image == to))
             throw Violation($"{now.Id} returns to {to}, which was never up");
         if (!isAutomatic)
