@@ -87,7 +87,8 @@ public static class OpenQuestions
         };
     }
 
-    // Nobody can see whether the data has suffered, so the question ends after a day, or with the next image.
+    // The cluster cannot tell whether a rollback has damaged data. So it shows the question for one day, or until the
+    // service gets another image.
     private static Finding? OfRollback(Service? service, OpenQuestion question, long nowMs)
     {
         var isJob = question.Kind == FindingKind.EarlierJob.Name;

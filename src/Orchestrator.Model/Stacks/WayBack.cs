@@ -86,7 +86,8 @@ public sealed class WayBack(ClusterState state, StackApply apply)
     private string DescribeJob(string name) =>
         $"job {name} does not run again, until you run `orc rollout restart {ServiceIds.Of(apply.Stack, name)}`";
 
-    // What has not gone back may need networks, volumes and secrets that the earlier apply lacks.
+    // A service that keeps its image or its protections may need networks, volumes and secrets that the earlier apply
+    // lacks.
     private void AddUsedObjects(StackSpec spec)
     {
         var networks = spec.Services.SelectMany(service => service.Networks).Select(joined => joined.Network)

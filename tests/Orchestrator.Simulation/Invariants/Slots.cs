@@ -73,7 +73,8 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
         }
     }
 
-    // Nobody knows whether a replica on a silent node serves, so one of another version does not stop for it.
+    // The leader cannot tell whether a replica on a silent node still serves. So the slot also keeps its replica of
+    // another version.
     private static bool IsUnconfirmed(ClusterState state, Replica replica, List<Replica> up) =>
         state.Nodes.GetValueOrDefault(replica.NodeId).IsSilent()
         && up.Exists(other => other.SpecRevision != replica.SpecRevision);
