@@ -34,11 +34,9 @@ internal sealed record ClusterStatus(
             .OrderBy(status => status.Service.Id, StringComparer.Ordinal)
             .Select(status => new ServiceRow(
                 status, ServiceAddresses.Of(status.Service, seen.Nodes, replicas[status.Service.Id]))).ToList();
-        // The leader's findings are newer than the alerts, which stay for a while after their end.
-        var open = alerts.Alerts.Where(alert => alert.EndedMs == 0).Select(alert => alert.Finding)
-            .Where(finding => known is null || finding.Subject is not ("service" or "node" or "agent" or "expiry"))
-            .Where(finding => !AlertRules.IsNotice(finding));
-        var found = AlertRules.KeepHeaviest((known?.Findings ?? []).Concat(open)).ToList();
+        // Alerts stay for a while after their end, so they count only for a user who gets no findings.
+        var present = known?.Findings ?? alerts.Alerts.Where(alert => alert.EndedMs == 0).Select(a => a.Finding);
+        var found = AlertRules.KeepHeaviest(present.Where(finding => !AlertRules.IsNotice(finding))).ToList();
         var unexplained = services.Where(row => !row.IsFine && !found.Exists(each => each.About == row.Service.Id));
         return new ClusterStatus(
             null, MachineRow.ListAll(info, seen.Nodes), services,

@@ -32,6 +32,9 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
 
     public required Func<IEnumerable<Finding>> FindMonitored { private get; init; }
 
+    /// <summary>Returns what a round of the alerts would find now.</summary>
+    public required Func<LeaderWork, IEnumerable<Finding>> FindPresent { private get; init; }
+
     /// <summary>Returns the findings for which no machine must be asked.</summary>
     public static IEnumerable<Finding> FindKnown(ClusterState state, LeaderWork work) =>
     [
@@ -55,10 +58,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         var state = store.State;
         return new ExamineResponse
         {
-            Findings =
-            {
-                ClusterChecks.OfLost(state, []), ConditionFindings.WithoutEffects([.. FindKnown(state, work)]),
-            },
+            Findings = { FindPresent(work) },
             Questions = { OpenQuestions.Of(state, NowMs) },
             Backups = { DataBackups.Of(state) },
         };

@@ -294,7 +294,10 @@ public sealed class ControlServer : IAsyncDisposable
         UserMethods.Bind(api, parts, _audit);
         VolumeMethods.Bind(api, parts);
         WebSwitchMethods.Bind(api, parts);
-        new Examination(_store, _leader, look, _identity) { FindMonitored = _monitoring.Find }.Bind(api);
+        new Examination(_store, _leader, look, _identity)
+        {
+            FindMonitored = _monitoring.Find, FindPresent = _monitoring.FindForAlerts,
+        }.Bind(api);
         _monitoring.Bind(api);
         return api;
     }

@@ -60,8 +60,8 @@ internal sealed class Monitoring : IAsyncDisposable
         return _history.DisposeAsync();
     }
 
-    // Alerts use the checks of `orc doctor` that need no test packets between all machines.
-    private IEnumerable<Finding> FindForAlerts(LeaderWork work)
+    /// <summary>Runs the checks of <c>orc doctor</c> that need no test packets between all machines.</summary>
+    public IEnumerable<Finding> FindForAlerts(LeaderWork work)
     {
         var (state, disks) = (_parts.Store.State, _recorder.FullDisks);
         var unreachable = _parts.Store.Unreachable.Select(member => member.RaftAddress);

@@ -54,6 +54,16 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void An_alert_whose_problem_is_over_counts_only_for_a_user_without_findings()
+    {
+        var finding = new Finding { Subject = "disk", Machine = "one", Problem = "the disk is nearly full" };
+        var alerts = new AlertBook { Alerts = { new Alert { Finding = finding } } };
+
+        Assert.Empty(ClusterStatus.Of(_seen, _info, alerts, _known).Problems);
+        Assert.Equal([finding], ClusterStatus.Of(_seen, _info, alerts, null).Problems);
+    }
+
+    [Fact]
     public void A_stack_shows_its_services_and_mentions_the_problems_of_others()
     {
         _known.Findings.Add(new Finding { Stack = "blog", Problem = "it fails" });

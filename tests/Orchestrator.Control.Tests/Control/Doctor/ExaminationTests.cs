@@ -22,6 +22,20 @@ public sealed class ExaminationTests
         Assert.Equal(1400, asked.WholeBytes);
     }
 
+    [Fact]
+    [AfterGate]
+    public async Task The_quick_answer_names_a_lost_server()
+    {
+        await using var group = await ServerGroup.StartAsync(3);
+        var leader = await group.LeaderAsync();
+        var api = new ApiClient(group.Channel(Role.Admin, "someone", leader));
+
+        await group.StopAsync(group.Servers.First(server => server != leader));
+
+        await Wait.UntilAsync(() => api.Examine(new() { Quick = true }, cancellationToken: ServerGroup.Deadline)
+            .Findings.Any(finding => finding.Subject == "server"));
+    }
+
     private static async Task<FakeAgent> RegisterAsync(ServerGroup group, string id, string dataAddress, int mtu)
     {
         var description = Specs.Node(4, 4096);
