@@ -60,6 +60,7 @@ internal static class BackupScheduleCommand
             throw new RefusedException(
                 "the cluster runs an earlier release, so it saves no volumes or images; upgrade it, and try again");
         session.Show(() => JsonOutput.Of(record), () => WithScope(Describe(record), record.Plan));
+        session.Warn(record.Warnings);
         if (record.Plan is not { Everything: true })
             return record;
         var data = (await session.Api.ListVolumeBackupsAsync(new(), cancellationToken: cancellation)).Data;

@@ -9,10 +9,10 @@ namespace Orchestrator.Control.Backups;
 /// <summary>The methods and the loops for backups of the cluster and of volumes.</summary>
 internal static class BackupMethods
 {
-    public static void Bind(MethodBinder api, ServerParts parts)
+    public static void Bind(MethodBinder api, ServerParts parts, string dataDirectory)
     {
         var transfers = new VolumeTransfers(parts.Store, parts.Proposals, parts.Leader);
-        BindSchedules(api, parts);
+        BindSchedules(api, parts, dataDirectory);
         var stored = new StoredVolumeBackups(parts.Store, parts.Proposals, transfers, parts.Key, parts.Time);
         BindStored(api, stored);
         api.Stream<RestoreClusterRequest, RestoreStep>(
@@ -29,10 +29,13 @@ internal static class BackupMethods
         work.AddLoopUnlessDrill("volume backups", work.Keep(ofVolumes).RunAsync);
     }
 
-    private static void BindSchedules(MethodBinder api, ServerParts parts)
+    private static void BindSchedules(MethodBinder api, ServerParts parts, string dataDirectory)
     {
         var backup = new ClusterBackup(parts.Store, parts.Proposals, parts.HeldKey, parts.Time);
-        var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time);
+        var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time)
+        {
+            DataDirectory = dataDirectory,
+        };
         var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key);
         api.Stream<BackupClusterRequest, BackupData>("Api/BackupCluster", backup.WriteAsync);
         api.Unary<ScheduleBackupsRequest, BackupRecord>("Api/ScheduleBackups", ofCluster.HandleAsync);

@@ -14,6 +14,9 @@ namespace Orchestrator.Control.Backups;
 internal sealed class BackupSchedule(
     ReplicatedStore store, Proposals proposals, Leader leader, Func<DataKey> key, TimeProvider time)
 {
+    /// <summary>A directory on the disk of this server's data.</summary>
+    public required string DataDirectory { private get; init; }
+
     public async Task<BackupRecord> HandleAsync(
         ScheduleBackupsRequest request, Caller caller, CancellationToken cancellation)
     {
@@ -30,7 +33,9 @@ internal sealed class BackupSchedule(
             await work.Get<VolumeBackupLoop>().SaveCoveredAsync(cancellation);
         if (isNow)
             await work.Get<BackupLoop>().SaveAsync(cancellation);
-        return store.State.Cluster?.Backups ?? new();
+        var record = store.State.Cluster?.Backups ?? new();
+        return request.Plan is null ? record
+            : new BackupRecord(record) { Warnings = { PlaceCheck.FindSharedFate(request.Plan.Place, DataDirectory) } };
     }
 
     private async Task<IReadOnlyList<Operation>> BeginAsync(

@@ -39,6 +39,8 @@ internal sealed class ClusterRestore(ServerParts parts, StoredVolumeBackups stor
         if (request.Stack.Length == 0)
             await run.NameUnusedAsync(secrets, stop.Token);
         await run.StartStacksAsync();
+        if (State.Cluster is { IsDrill: false, Backups.Plan: { } plan })
+            run.Result.Warnings.Add(PlaceCheck.FindReadOnly(plan.Place));
         await responses.WriteAsync(new RestoreStep { Result = run.Result }, stop.Token);
     }
 

@@ -40,6 +40,28 @@ internal static class PlaceCheck
                 + (done.Server == Environment.MachineName ? "" : $", which server {done.Server} has stored")
             : null;
 
+    /// <summary>Warns of a place that would be lost together with this server's data.</summary>
+    public static IEnumerable<string> FindSharedFate(string place, string dataDirectory) =>
+        Path.IsPathRooted(place) && DeviceOf(place) is { } device && device == DeviceOf(dataDirectory)
+            ? [$"{place} is on the same disk as the data of server {Environment.MachineName}, so both would be lost "
+                + "together; copy the backups elsewhere, or choose a bucket or a file server"]
+            : [];
+
+    /// <summary>Warns of a place from which a restored cluster can read, but to which it cannot write.</summary>
+    public static IEnumerable<string> FindReadOnly(string place)
+    {
+        try
+        {
+            if (Path.IsPathRooted(place))
+                RefuseReadOnly(place);
+            return [];
+        }
+        catch (IOException e)
+        {
+            return [$"new backups would go to {place}, but {e.Message}, with `orc cluster backup schedule`"];
+        }
+    }
+
     /// <exception cref="IOException">systemd deletes the directory when the server stops.</exception>
     public static void RefusePrivate(string directory, MountPoint mount)
     {
@@ -59,4 +81,6 @@ internal static class PlaceCheck
                 $"{mount.Path} is read-only for the server, whose unit of systemd protects /home, /root, /usr and "
                 + "/etc; choose a directory such as /var/backups");
     }
+
+    private static ulong? DeviceOf(string directory) => FileSystem.Status(directory + "/.")?.Device;
 }

@@ -277,7 +277,7 @@ public sealed class ControlServer : IAsyncDisposable
     {
         var (api, parts, relay) = (new MethodBinder(_store), Parts, new NodeRelay(_store, _leader));
         AccessMethods.Bind(api, parts, _servers);
-        BackupMethods.Bind(api, parts);
+        BackupMethods.Bind(api, parts, _directory.Store);
         ForgeMethods.Bind(api, parts);
         ImageMethods.Bind(api, parts, images.Fetched);
         NetworkMethods.Bind(api, parts);

@@ -34,11 +34,17 @@ public sealed class BackupScheduleTests : IDisposable
         Assert.Equal("", record.Done.Error);
         Assert.Equal(2, _place.GetFiles().Count(f => f.Name != ".orchestrator-backups"));
         Assert.Contains(_place.GetFiles(), f => f.Name == record.Done.Name && f.Length == record.Done.Bytes);
+        Assert.Contains("is on the same disk as the data of server", Assert.Single(record.Warnings));
+        record.Warnings.Clear();
         Assert.Equal(record, await api.ScheduleBackupsAsync(new(), cancellationToken: ServerGroup.Deadline));
         await RestoreAsync(group, new RestoreOptions(_place.FullName, Password));
         record = await api.ScheduleBackupsAsync(new() { Off = true }, cancellationToken: ServerGroup.Deadline);
         Assert.Null(record.Plan);
     }
+
+    [Theory, InlineData("/dev/shm"), InlineData("s3://backups/prod")]
+    public void Another_disk_or_a_bucket_gets_no_warning(string place) =>
+        Assert.Empty(PlaceCheck.FindSharedFate(place, _place.FullName));
 
     [Fact]
     public async Task A_wrong_place_or_password_is_refused_and_changes_nothing()

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Control.Backups;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.Checks;
@@ -46,6 +47,28 @@ public sealed class ClusterRestoreTests : IDisposable
         Assert.Equal(2, cluster["x"].Got(VolumeVerb.VolumeWrite).Length);
         await Wait.UntilAsync(() => cluster.State.Cluster!.Backups.Done.Name.Length > 0);
         Assert.Null(cluster.State.Cluster!.Backups.Failed);
+    }
+
+    [Fact]
+    public async Task A_restore_warns_if_it_cannot_write_new_backups_to_its_place()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        await using var cluster = await RestoreServerAsync(RestoreKind.Everything);
+        await cluster.JoinAsync("x");
+        Mounts.Bind(Place.Path, Place.Path);
+        try
+        {
+            Mounts.Mount("", Place.Path, null, MountFlags.Bind | MountFlags.Remount | MountFlags.ReadOnly);
+
+            var result = await RestoreAsync(cluster);
+
+            Assert.Equal(["shop"], result.Stacks);
+            Assert.StartsWith($"new backups would go to {Place.Path}, but ", Assert.Single(result.Warnings));
+        }
+        finally
+        {
+            Mounts.Unmount(Place.Path);
+        }
     }
 
     [Fact]
