@@ -12,7 +12,7 @@ public static class ImageChecks
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
         from use in Uses(state)
         let holders = LiveHolders(state, use.Manifest)
-        where holders.Count < Math.Min(2, CopyRules.Wanted(state.Cluster))
+        where holders.Count < NeededCopies(state)
         where nowMs - use.Manifest.PushedMs >= CopyingMs || holders.Count == 0 || !CanBeCopied(state, use.Manifest)
         group use by (use.Service, Holder: holders.FirstOrDefault()?.Hostname) into uses
         select new Finding
@@ -34,6 +34,10 @@ public static class ImageChecks
         : Uses(state).Where(use => use.Manifest.NodeIds.Contains(node.Id) && CanBeCopied(state, use.Manifest)
             && LiveHolders(state, use.Manifest).Count < CopyRules.Wanted(state.Cluster))
             .Select(use => use.Image).Distinct();
+
+    // A cluster with one worker has no place for a second copy. A worker that is down or drained still counts.
+    private static int NeededCopies(ClusterState state) =>
+        Math.Min(state.Nodes.Count > 1 ? 2 : 1, CopyRules.Wanted(state.Cluster));
 
     private static IEnumerable<(string Service, string Image, RegistryManifest Manifest)> Uses(ClusterState state) =>
         from service in state.Services.Values

@@ -42,7 +42,7 @@ public sealed class MadeImageTests
     {
         AddNode("a");
         Deploy(1);
-        Assert.Equal(["image app of shop/web has a single copy, on node a"], Problems);
+        Assert.Empty(Problems);
 
         AddNode("b");
         _cluster.Drain("a");
