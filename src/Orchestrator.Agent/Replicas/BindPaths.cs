@@ -45,11 +45,14 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
                 throw new ContainerException(
                     $"{path} had the service's files on a network file system or as a single file, but this machine "
                     + $"lacks them; mount or copy them here, or give them up with `orc volume rm --force {path}`");
+        foreach (var path in ReadOnlyPathsOf(replica))
+            store.Disks.Check(path);
     }
 
-    /// <summary>Examines the writable paths of a replica whose container exists.</summary>
+    /// <summary>Examines the paths of a replica whose container exists.</summary>
     public void Note(Assignment replica, long createdMs)
     {
+        NoteDisks(replica);
         var writable = replica.Spec.Container.Mounts.Where(m => !m.ReadOnly);
         foreach (var path in writable.Select(DataPaths.RecordOf).OfType<string>())
             try
@@ -75,6 +78,23 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
     {
         foreach (var key in _seen.Keys.Where(key => key.Replica == replicaId))
             _seen.TryRemove(key, out _);
+    }
+
+    private static IEnumerable<string> ReadOnlyPathsOf(Assignment replica) =>
+        (replica.Spec?.Container?.Mounts ?? []).Where(mount => mount is { ReadOnly: true, Files: null })
+            .Select(DataPaths.RecordOf).OfType<string>();
+
+    private void NoteDisks(Assignment replica)
+    {
+        foreach (var path in ReadOnlyPathsOf(replica))
+            try
+            {
+                store.Disks.Note(path);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // The container has its files, so a missing record must not stop it.
+            }
     }
 
     private static PathKind KindOf(string path)

@@ -19,6 +19,8 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
     public IReadOnlyList<PathRecord> All => !Directory.Exists(records) ? []
         : [.. Directory.EnumerateFiles(records, "*.json").Select(PathRecord.Load).OfType<PathRecord>()];
 
+    public PathDisks Disks { get; } = new PathDisks(records);
+
     public static bool IsPath(string name) => name.StartsWith('/');
 
     /// <summary>Records that a container has got the directory as it is now.</summary>

@@ -1,0 +1,44 @@
+using System.Text;
+using Orchestrator.Execution;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Engine.Volumes;
+
+/// <summary>Remembers the disks on which read-only bind mounts have had their files. The cluster has no record of such
+/// a path, so only its node can notice a boot without that disk.</summary>
+/// <param name="records">The directory for the records. Each is a file with the mount point of one path.</param>
+public sealed class PathDisks(string records)
+{
+    private readonly Lock _lock = new Lock();
+
+    /// <summary>Records where a directory is that a container has got.</summary>
+    /// <exception cref="IOException">The path or its record cannot be reached.</exception>
+    public void Note(string path)
+    {
+        var disk = HasFiles(path) ? Mounts.Containing(FileSystem.RealPath(path)).Path : null;
+        lock (_lock)
+        {
+            if (disk is null || disk == (Find(path) ?? "/"))
+                return;
+            DurableFile.MakeDirectory(records);
+            AtomicFile.Write(FileOf(path), Encoding.UTF8.GetBytes(disk));
+        }
+    }
+
+    /// <exception cref="ContainerException">The path is empty, and its disk is not mounted.</exception>
+    public void Check(string path)
+    {
+        if (Find(path) is { } disk && Mounts.Containing(disk).Path != disk && !HasFiles(path))
+            throw new ContainerException(
+                $"{path} is empty, because the disk at {disk} is not mounted; mount it, or put a file into {path} to "
+                + "start without that disk");
+    }
+
+    private static bool HasFiles(string path) =>
+        File.Exists(path) || (Directory.Exists(path) && !PathArrival.IsEmpty(path));
+
+    private string? Find(string path) => File.Exists(FileOf(path)) ? File.ReadAllText(FileOf(path)) : null;
+
+    private string FileOf(string path) =>
+        Path.ChangeExtension(Path.Combine(records, PathStore.RecordNameOf(path)), "disk");
+}
