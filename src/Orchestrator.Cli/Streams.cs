@@ -23,7 +23,7 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     /// </summary>
     public Action<string> Failed { get; init; } = _ => { };
 
-    /// <summary>Gets the warnings that a command prints.</summary>
+    /// <summary>Gets the warnings that a command prints, except for the harmless ones.</summary>
     public Action<IReadOnlyList<string>> Warned { get; init; } = _ => { };
 
     /// <summary>True if a person sees the error stream and can type an answer.</summary>

@@ -7,6 +7,9 @@ namespace Orchestrator.Compose;
 /// </summary>
 public sealed record Diagnostic(string File, int Line, int Column, string Field, string Message)
 {
+    /// <summary>True for a warning after which the stack still does all that its file means.</summary>
+    public bool IsHarmless { get; init; }
+
     public override string ToString()
     {
         var place = Line == 0 ? File : $"{File}:{Line}";

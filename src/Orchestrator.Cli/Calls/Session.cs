@@ -4,6 +4,7 @@ using Grpc.Core.Interceptors;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Output;
 using Orchestrator.Compose.Loading;
+using Orchestrator.Compose;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -151,10 +152,10 @@ internal sealed class Session(
 
     public void Warn<T>(IEnumerable<T> warnings) where T : notnull
     {
-        var lines = warnings.Select(warning => Text.OneLine(warning.ToString()!)).ToList();
-        foreach (var line in lines.SelectMany(line => MessageLayout.Lines("warning: ", line, streams.WidthOfMessages)))
+        var all = warnings.Select(warning => (Source: warning, Text: Text.OneLine(warning.ToString()!))).ToList();
+        foreach (var line in all.SelectMany(w => MessageLayout.Lines("warning: ", w.Text, streams.WidthOfMessages)))
             Error.WriteLine(line);
-        streams.Warned(lines);
+        streams.Warned([.. from each in all where each.Source is not Diagnostic { IsHarmless: true } select each.Text]);
     }
 
     /// <summary>Prints a warning for which several steps of a command may find a reason.</summary>

@@ -35,6 +35,8 @@ internal readonly record struct Field(string Path, string Key, Position KeyAt, Y
 
     public void Warn(string message) => Report.Warn(KeyAt, Path, message);
 
+    public void Remark(string message) => Report.Remark(KeyAt, Path, message);
+
     public void WarnIf(bool? condition, string message)
     {
         if (condition == true)

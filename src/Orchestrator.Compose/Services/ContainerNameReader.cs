@@ -37,10 +37,12 @@ internal static class ContainerNameReader
                 $"\"{name}\" is also the name of a service, which other services reach by that name; choose another "
                 + "name");
         if (service.Spec.NetworkMode is "host" or "none")
-            field.Warn($"has no effect: with network_mode: {service.Spec.NetworkMode} the container has no name in a network");
+            field.Remark(
+                $"has no effect: with network_mode: {service.Spec.NetworkMode} the container has no name in a network");
         if (service.Spec.Networks.Count == 0)
             return;
-        field.Warn($"the container is called {service.Spec.Name}.1; other services of its networks also reach it as {name}");
+        field.Remark(
+            $"the container is called {service.Spec.Name}.1; other services of its networks also reach it as {name}");
         foreach (var network in service.Spec.Networks.Where(n => !n.Aliases.Contains(name)))
             network.Aliases.Add(name);
     }

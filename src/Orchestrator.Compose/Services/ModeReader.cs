@@ -61,7 +61,7 @@ internal static class ModeReader
             service.Afterwards(() => CheckNetwork(field, service, mode));
         }
         else if (mode is "bridge" or "default")
-            field.Warn(
+            field.Remark(
                 $"\"{mode}\" has no effect, because the service is on the stack's default network anyway; leave "
                 + "`network_mode` out");
         else if (mode is not null)

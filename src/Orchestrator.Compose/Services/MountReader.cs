@@ -24,7 +24,7 @@ internal static class MountReader
         { "x-orc-backup", (f, m) => m.NoBackup = f.Flag() == false },
         { "x-orc-shared", (f, m) => m.Shared = f.Flag() ?? false },
         { "x-orc-send", (f, _) => f.Flag() },
-        { "consistency", (f, _) => f.Warn("has no effect: the container sees the node's own files") },
+        { "consistency", (f, _) => f.Remark("has no effect: the container sees the node's own files") },
         { "bind", (f, m) => s_bindKeys!.Read(f, m) },
         { "volume", (f, m) => s_volumeKeys!.Read(f, m) },
         { "tmpfs", (f, m) => s_tmpfsKeys!.Read(f, m) },
@@ -34,7 +34,7 @@ internal static class MountReader
     {
         { "recursive", ReadRecursive },
         { "propagation", (f, m) => m.Propagation = Propagation(f.OneOf(s_propagations)) },
-        { "selinux", (f, _) => f.Warn("has no effect: SELinux is not used") },
+        { "selinux", (f, _) => f.Remark("has no effect: SELinux is not used") },
         { "create_host_path", (f, m) => m.CreateHostPath = f.Flag() ?? false },
     };
 
@@ -129,7 +129,7 @@ internal static class MountReader
         else if (s_propagations.Contains(option) && mount.Type == MountType.Bind)
             mount.Propagation = Propagation(option);
         else if (option is "z" or "Z" or "cached" or "delegated" or "consistent")
-            item.Report.Warn(item.Node.At, item.Path, $"the option {option} has no effect here");
+            item.Report.Remark(item.Node.At, item.Path, $"the option {option} has no effect here");
         else
             item.Report.Warn(item.Node.At, item.Path,
                 $"the option \"{option}\" is ignored, as in Docker Compose, and does not make the mount read-only; "

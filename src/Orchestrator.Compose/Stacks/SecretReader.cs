@@ -86,7 +86,7 @@ internal static class SecretReader
         if (draft.External)
             spec.ExternalName = draft.Name is { } name ? name.Text() ?? "" : spec.ExternalName.Length > 0 ? spec.ExternalName : spec.Name;
         else
-            draft.Name?.Warn(
+            draft.Name?.Remark(
                 "has no effect, because the cluster chooses the name of a secret or config that is not external; leave "
                 + "it out");
         if (sources.Count == 1 && !draft.Keeps

@@ -11,7 +11,7 @@ internal static class StackReader
     private static readonly Keys<StackDraft> s_keys = new("a compose file", UnsupportedKeys.Stack)
     {
         { "name", (f, _) => f.Text() },
-        { "version", (f, _) => f.Warn("is obsolete and has no effect; leave it out") },
+        { "version", (f, _) => f.Remark("is obsolete and has no effect; leave it out") },
         { "services", ReadServices },
         { "volumes", ReadVolumes },
         { "networks", ReadNetworks },

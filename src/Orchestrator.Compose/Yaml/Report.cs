@@ -28,6 +28,10 @@ internal sealed record Report(string File)
 
     public void Warn(Position at, string field, string message) => _warnings.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
 
+    /// <summary>Adds a warning that is <see cref="Diagnostic.IsHarmless"/>.</summary>
+    public void Remark(Position at, string field, string message) => _warnings.Add(
+        new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message) { IsHarmless = true });
+
     /// <param name="text">The value in which the variable has become empty.</param>
     public void NoteUnset(Position at, string field, string variable, string text, bool isOnlyName = false) =>
         Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text, isOnlyName);
