@@ -136,7 +136,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             reports, lease, around.Paths, kept, machine, logger, stop));
         var events = new BackgroundLoop(
             "events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
-        StartCleaning(local, replicas, pulls.Awaited, kept, builder);
+        StartCleaning(local, replicas, listed, pulls.Awaited, kept, builder);
         BackgroundLoop[] loops = [events, .. LoopsOfDisk(dispatcher, images, logs, logger), node];
         await EndAsync(await Task.WhenAny(_loops.RunAsync(loops, cancellationToken)), dispatcher, cancellationToken);
     }
@@ -430,12 +430,15 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     }
 
     private void StartCleaning(
-        LocalTable local, ReplicaTable replicas, AwaitedImages awaited, RegistryNode registry, ImageBuilder builder)
+        LocalTable local, ReplicaTable replicas, ReplicaList listed, AwaitedImages awaited, RegistryNode registry,
+        ImageBuilder builder)
     {
         var directory = Path.Combine(options.DataDirectory, "images");
         IEnumerable<string> Used() =>
         [
-            .. local.Around.Engine.Containers.Select(c => c.Record.ImageDigest), .. registry.MadeImages,
+            .. local.Around.Engine.Containers.ExceptBy(ReplacedReplicas.Find(listed.WithContainers()), c => c.Id)
+                .Select(c => c.Record.ImageDigest),
+            .. registry.MadeImages,
             .. local.All.Select(r => r.Record.ImageDigest), .. _standby.Images, .. awaited.Digests,
             .. replicas.All.Where(r => r.Assignment.Desired == DesiredState.DesiredRunning)
                 .Select(r => r.Assignment.Spec.Container.ImageDigest),

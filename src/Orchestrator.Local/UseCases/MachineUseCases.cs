@@ -53,7 +53,7 @@ internal sealed class MachineUseCases(
         table.Around.Engine.Volumes, table.Around.Events, volume => VolumeUsers(table, volume), clock);
 
     public MachineImages Images { get; } = new(
-        table.Around.Images, table.Around.Events, image => ImageUsers(table, image))
+        table.Around.Images, table.Around.Events, image => ImageUsers(table, replicas, image))
     {
         Registries = registries, KeptBlobs = registry.Blobs, Clock = clock,
         IsKept = image => IsKept(registry, image), SharedFiles = [buildCache.SharedFiles],
@@ -62,7 +62,7 @@ internal sealed class MachineUseCases(
     public ImagePushes Pushes { get; } = new(table.Around.Images, registries);
 
     public MachineDiskUsage Disk { get; } = new(
-        table, buildCache, image => ImageUsers(table, image).Any() || IsKept(registry, image),
+        table, buildCache, image => ImageUsers(table, replicas, image).Any() || IsKept(registry, image),
         volume => VolumeUsers(table, volume).Any());
 
     /// <summary>Cancelled when the agent stops. Containers continue to run.</summary>
@@ -86,14 +86,16 @@ internal sealed class MachineUseCases(
     private static bool Uses(LocalRecord record, string volume) => record.AnonymousVolumes.Contains(volume)
         || record.Spec.Container.Mounts.Any(m => m.Type == MountType.Volume && m.Source == volume);
 
-    private static IEnumerable<string> ImageUsers(LocalTable table, StoredImage image)
+    private static IEnumerable<string> ImageUsers(
+        LocalTable table, Func<IEnumerable<NodeReplica>> replicas, StoredImage image)
     {
         const int shortId = 12;
         var digest = image.Digest.ToString();
         foreach (var runner in table.All.Where(r => r.Record.ImageDigest == digest))
             yield return runner.Name;
+        var replaced = ReplacedReplicas.Find(replicas());
         foreach (var container in table.Around.Engine.Containers)
-            if (!table.Owns(container.Id) && container.Record.ImageDigest == digest)
+            if (!table.Owns(container.Id) && container.Record.ImageDigest == digest && !replaced.Contains(container.Id))
                 yield return $"replica {container.Id[..Math.Min(shortId, container.Id.Length)]}";
     }
 }
