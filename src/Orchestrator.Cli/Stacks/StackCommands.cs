@@ -30,13 +30,20 @@ internal static class StackCommands
         return shell.On(new("history", "List the last applies of a stack") { stack }, async (session, parse, stop) =>
         {
             var request = new ListAppliesRequest { Stack = parse.GetRequiredValue(stack) };
-            var applies = (await session.Api.ListAppliesAsync(request, cancellationToken: stop)).Applies;
+            var history = await session.Api.ListAppliesAsync(request, cancellationToken: stop);
             var table = new Table("APPLY", "TIME", "USER", "CHANGES");
-            foreach (var apply in applies)
+            foreach (var apply in history.Applies)
                 table.Add(
                     $"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Origin is { } origin
                         ? apply.Changes.Prepend(GitRuns.Describe(origin.Commit)) : apply.Changes));
-            return session.Show(() => JsonOutput.List(applies, JsonOutput.Of), () => table);
+            var code = session.Show(() => JsonOutput.List(history.Applies, JsonOutput.Of), () => table);
+            if (history.LaterChanges.Count > 0)
+                session.Warn(
+                [
+                    $"the stack has changed since its last apply: {string.Join("; ", history.LaterChanges)}; "
+                    + "`orc audit` shows who did it",
+                ]);
+            return code;
         });
     }
 

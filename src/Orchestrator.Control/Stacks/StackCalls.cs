@@ -150,7 +150,11 @@ internal sealed class StackCalls(
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
-        var history = new StackHistory { Applies = { EarlierApplies.Describe(applies) } };
+        var history = new StackHistory
+        {
+            Applies = { EarlierApplies.Describe(applies) },
+            LaterChanges = { EarlierApplies.DescribeSince(state, applies[^1]) },
+        };
         foreach (var (shown, stored) in history.Applies.Zip(applies))
             shown.Warnings.Add(EarlierApplies.FindRolledBack(state, stored));
         return history;

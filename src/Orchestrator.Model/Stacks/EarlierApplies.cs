@@ -47,6 +47,10 @@ public static class EarlierApplies
             Changes = { i > 0 || apply.Number == 1 ? Compare(i > 0 ? applies[i - 1].Spec : new(), apply.Spec) : [] },
         });
 
+    /// <summary>Returns what rollbacks, scaling and removals of services have changed since an apply.</summary>
+    public static IEnumerable<string> DescribeSince(ClusterState state, StackApply last) =>
+        Compare(last.Spec, PresentStacks.WithVersions(state, last.Stack));
+
     /// <summary>Warns of each version that a return to the apply would bring back after its rollback.</summary>
     public static IEnumerable<string> FindRolledBack(ClusterState state, StackApply apply) =>
         from spec in apply.Spec.Services
