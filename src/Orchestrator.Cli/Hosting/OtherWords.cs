@@ -27,6 +27,7 @@ internal static class OtherWords
             ("compose" or "stack" or "service", "logs" or "exec" or "restart" or "scale" or "rollback" or "events") =>
                 [("to do that", $"orc {word}")],
             ("node", "update") => [("to empty a node", "orc node drain NODE"), ("to label it", "orc node label")],
+            ("node", "top") => [("to see the load of the nodes", "orc node stats")],
             ("node", "ps") => [("to list its replicas", "orc ps --node NODE")],
             ("", "swarm" or "init" or "join") =>
                 [("to make a cluster", "orc cluster init USER@HOST"), ("to add a machine", "orc node add USER@HOST")],

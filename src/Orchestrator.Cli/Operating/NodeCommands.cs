@@ -13,7 +13,7 @@ internal static class NodeCommands
     public static Command Create(Shell shell) => new("node", "Add, list, drain, label and remove nodes")
     {
         SetupCommands.Add(shell), List(shell), Inspect(shell), Label(shell), Remove(shell),
-        DrainCommand.Create(shell), Activate(shell),
+        DrainCommand.Create(shell), Activate(shell), NodeStatsCommand.Create(shell),
     };
 
     /// <summary>Returns the hostnames of nodes by their ids.</summary>
@@ -117,9 +117,20 @@ internal static class NodeCommands
                 await session.Api.RemoveNodeAsync(new RemoveNodeRequest { Node = name, Force = parse.GetValue(force) }, cancellationToken: cancellation);
                 session.Out.WriteLine($"node {name} removed");
                 await TellLostVolumesAsync(session, name, cancellation);
+                await TellLostServerAsync(session, name, cancellation);
             }
             return ExitCode.Done;
         });
+    }
+
+    private static async Task TellLostServerAsync(Session session, string node, CancellationToken cancellation)
+    {
+        var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
+        session.Warn(
+            from server in info.Servers
+            where server.Hostname == node && info.Unreachable.Any(lost => lost.ServerId == server.Id)
+            select $"{node} is still a server, and counts for the quorum; if the machine is gone, run "
+                + $"`orc cluster revoke server {node}`");
     }
 
     private static async Task TellLostVolumesAsync(Session session, string node, CancellationToken cancellation)

@@ -126,6 +126,9 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
             request.Confirmed ? new RestoreStep { Result = Restored } : new() { Consequences = { "n1 is removed" } });
     }
 
+    public override Task<RemoveNodeResponse> RemoveNode(RemoveNodeRequest request, ServerCallContext context) =>
+        Answer(request, new RemoveNodeResponse());
+
     public override Task<BackupRecord> ScheduleBackups(ScheduleBackupsRequest request, ServerCallContext context)
     {
         Requests.Enqueue(request);
