@@ -21,6 +21,7 @@ public sealed class DailyVerbTests : IAsyncLifetime
 
         var bad = await _lab.ApplyAsync(Describe("echo no database; exit 3"));
         Assert.Contains("web.1 | no database", bad.Error);
+        Assert.Contains("to stay up next time:  set `order: start-first`", bad.Error);
         Assert.Contains("daily/web", (await _lab.OrcAsync("status")).Succeeded());
 
         (await _lab.OrcAsync("rollback", "daily")).Succeeded();
@@ -33,9 +34,41 @@ public sealed class DailyVerbTests : IAsyncLifetime
         Assert.Contains("to restart the service:  orc restart daily/web", onWorker.Error);
     }
 
-    private static string Describe(string script) => $$"""
+    [Fact]
+    public async Task The_history_and_a_prune_follow_the_rollback_of_a_service()
+    {
+        Lab.NeedsRoot();
+        foreach (var version in (string[])["1", "2"])
+        {
+            (await _lab.PushAsync($"app:{version}", "--cmd", version)).Succeeded();
+            (await _lab.ApplyAsync(Describe("exec httpd -f -p 8000", $"app:{version}"))).Succeeded();
+        }
+        Assert.Equal("", (await _lab.OrcAsync("stack", "history", "daily")).Error);
+
+        (await _lab.OrcAsync("rollback", "daily/web")).Succeeded();
+
+        var history = await _lab.OrcAsync("stack", "history", "daily");
+        Assert.Matches("has changed since its last apply: web: image: .*app:2.* -> .*app:1", history.Error);
+        Assert.Matches(@"agent1 +\d+\.\d\d / \d+ +.*iB / .*iB +\d+%", await MeasureAsync());
+        (await _lab.OrcAsync("system", "prune", "--cluster", "--all")).Succeeded();
+        var images = (await _lab.OrcOnAsync("agent1", "images", "--format", "{{.Tag}}")).Succeeded();
+        Assert.Equal("1\n", images);
+    }
+
+    private async Task<string> MeasureAsync()
+    {
+        var table = "";
+        await Wait.UntilAsync("a measurement of the node", async () =>
+        {
+            table = (await _lab.OrcAsync("node", "stats")).Succeeded();
+            return table.Contains('%');
+        });
+        return table;
+    }
+
+    private static string Describe(string script, string image = "busybox:1") => $$"""
         name: daily
         services:
-          web: {image: "{{Lab.Registry}}/busybox:1", init: true, command: [sh, -c, "{{script}}"], ports: ["8183:8000"]}
+          web: {image: "{{Lab.Registry}}/{{image}}", init: true, command: [sh, -c, "{{script}}"], ports: ["8183:8000"]}
         """;
 }

@@ -2,7 +2,9 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Status;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Cli.Waiting;
 
@@ -31,6 +33,8 @@ internal sealed class StackAccount(Session session, WatchStackResponse stack)
                 session.Error.WriteLine($"orc: {account.Serving}");
             if (FindNextStep(service, account) is { } step)
                 session.Error.WriteLine($"  {step}");
+            if (CouldHaveStayedUp(service))
+                session.Error.WriteLine("  to stay up next time:  set `order: start-first` in deploy.update_config");
         }
         return ExitCode.Failed;
     }
@@ -49,6 +53,12 @@ internal sealed class StackAccount(Session session, WatchStackResponse stack)
             if (ServiceAddresses.Of(service, nodes, stack.Replicas) is [_, ..] addresses)
                 session.Out.WriteLine($"{service.Name} is at {Text.OneLine(string.Join(", ", addresses))}");
     }
+
+    // Replicas that need their files or their name for themselves stop first in any order.
+    private bool CouldHaveStayedUp(ServiceProgress service) =>
+        service is { Advice.Length: > 0, Serving: 0, Asked: 1, IsJob: false }
+        && stack.Services.FirstOrDefault(status => status.Service.Name == service.Name)?.Service.Spec is { } spec
+        && spec.Update?.Order != RolloutOrder.StartFirst && !spec.IsFenced() && !SoleUse.IsNeededBy(spec);
 
     private static string? FindNextStep(ServiceProgress service, FailureAccount account) =>
         service.Culprit is { } waiting && waiting.HasNoPlace()

@@ -18,6 +18,7 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
 
     private readonly ProgressView _view = new(session);
     private readonly HashSet<string> _updated = [], _paused = [];
+    private readonly SlowStops _slowStops = new SlowStops();
     private WatchStackResponse? _latest;
 
     /// <summary>True if a success ends with the addresses of the services.</summary>
@@ -55,6 +56,8 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
             _latest = next?.Revision >= change.Revision ? next : _latest;
             var verdict = judge.Judge(next, session.Time.GetElapsedTime(began));
             foreach (var note in verdict.Notes.Concat(verdict.State == VerdictState.Waiting ? FindPauses() : []))
+                _view.Note($"orc: {note}");
+            foreach (var note in session.Streams.CanAsk ? _slowStops.Next(next?.Replicas ?? []) : [])
                 _view.Note($"orc: {note}");
             _view.Show([.. verdict.Services.Select(KeepWords).Select(ProgressLine.Of)]);
             if (verdict.State == VerdictState.Waiting)

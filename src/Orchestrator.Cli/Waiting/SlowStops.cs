@@ -1,0 +1,31 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Waiting;
+
+/// <summary>Notices the replicas that a change has stopped and then had to kill. Each has delayed it by its whole grace
+/// period.</summary>
+internal sealed class SlowStops
+{
+    private const int KilledCode = 137;
+
+    private readonly HashSet<string> _running = [], _toldServices = [];
+
+    /// <returns>At most one note for each service during the whole wait.</returns>
+    public IReadOnlyList<string> Next(IEnumerable<Replica> replicas)
+    {
+        var notes = new List<string>();
+        foreach (var replica in replicas)
+            if (replica.State() == ReplicaState.Running)
+                _running.Add(replica.Id);
+            else if (WasKilled(replica) && _running.Remove(replica.Id) && _toldServices.Add(replica.ServiceId))
+                notes.Add(Describe(replica));
+        return notes;
+    }
+
+    private static bool WasKilled(Replica replica) =>
+        replica.Observed is { State: ReplicaState.Shutdown, ExitCode: KilledCode, OomKilled: false };
+
+    private static string Describe(Replica replica) =>
+        $"{replica.Service}.{replica.Slot} did not end on its stop signal, so it was killed after its grace period; "
+        + "handle SIGTERM in the program, or set `init: true`";
+}
