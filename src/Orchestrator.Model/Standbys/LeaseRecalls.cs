@@ -37,7 +37,7 @@ public static class LeaseRecalls
     public static IEnumerable<LeaseRecall> For(StandbyGroup group, string nodeId) =>
         from each in @group.Volumes.Zip(@group.Copies)
         where @group.Owner is { Status: not NodeStatus.NodeReady }
-            && each.Second.Standby?.Extenders.Contains(nodeId) == true
+            && PossibleExtenders(@group, each.Second).Contains(nodeId)
         select new LeaseRecall
         {
             Volume = each.First.Name, NodeRevision = @group.Owner!.Revision,
@@ -50,7 +50,7 @@ public static class LeaseRecalls
         if (group.Owner is not { } owner || group.Copies.Select(copy => copy.Standby)
             .All(standby => standby.Extenders.Count == 0 || LeaseExtensions.IsRecalled(standby, owner)))
             return null;
-        var answers = group.Copies.SelectMany(copy => copy.Standby.Extenders).Distinct()
+        var answers = group.Copies.SelectMany(copy => PossibleExtenders(group, copy)).Distinct()
             .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(group, facts, nodeId, recall))
             .ToList();
         if (answers.Contains(null))
@@ -58,6 +58,18 @@ public static class LeaseRecalls
         var silence = group.Record.Silence.Clone();
         (silence.IsRecalled, silence.ExtendedMs) = (true, Math.Max(silence.ExtendedMs, answers.Max() ?? 0));
         return new ChangeStandby { Silence = silence };
+    }
+
+    // The owner may have got another standby after the backup from which the cluster was restored.
+    private static IEnumerable<string> PossibleExtenders(StandbyGroup group, VolumeCopy copy)
+    {
+        if (copy.Standby is not { Extenders: [_, ..] listed })
+            return [];
+        var hasReturned = group.Owner?.RestoreId == (group.State.Cluster?.RestoreId ?? "");
+        return hasReturned ? listed : listed.Union(
+            from node in @group.State.Nodes.Values
+            where node is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: true }
+            select node.Id);
     }
 
     // Returns the time of the node's last extension, or null if it has not answered.
