@@ -12,6 +12,10 @@ internal sealed class TreeHash : IDisposable
     private static readonly Comparer<byte[]> s_order =
         Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
 
+    // The kernel leaves these on the result of a build's step. They change no file, and no blob has them.
+    private static readonly string[] OverlayNotes =
+        ["trusted.overlay.origin", "trusted.overlay.impure", "trusted.overlay.uuid"];
+
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly byte[] _buffer = new byte[1 << 17];
     private readonly bool _withContent;
@@ -56,6 +60,9 @@ internal sealed class TreeHash : IDisposable
         if (directory.Status(name) is not { } status)
             return null;
         Add(name);
+        // A build and an unpacking give a whiteout different modes. The stored hashes without content include the mode.
+        if (_withContent && status is { Kind: FileKind.CharacterDevice, DeviceOfNode: 0 })
+            status = status with { Permissions = 0 };
         foreach (var value in new[] { (long)status.Kind, status.Permissions, status.Uid, status.Gid })
             Add(value);
         Add((long)status.DeviceOfNode);
@@ -74,7 +81,7 @@ internal sealed class TreeHash : IDisposable
 
     private void AddData(ByteDirectory directory, byte[] name, FileKind kind)
     {
-        foreach (var attribute in directory.AttributeNames(name).Order(StringComparer.Ordinal))
+        foreach (var attribute in directory.AttributeNames(name).Except(OverlayNotes).Order(StringComparer.Ordinal))
         {
             Add(System.Text.Encoding.UTF8.GetBytes(attribute));
             Add(directory.Attribute(name, attribute) ?? []);

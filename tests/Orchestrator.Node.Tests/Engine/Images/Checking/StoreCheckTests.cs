@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Checking;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Oci;
@@ -67,6 +68,27 @@ public sealed class StoreCheckTests : IDisposable
         Assert.Equal("localhost", await File.ReadAllTextAsync(file, Stop));
         // A running container may still use the old directory.
         Assert.Single(Directory.GetFiles(Path.Combine(_store.Root, "replaced"), "hosts", SearchOption.AllDirectories));
+    }
+
+    [Theory, InlineData("trusted.overlay.origin", 0), InlineData("trusted.overlay.opaque", 1)]
+    public async Task A_full_check_ignores_the_notes_that_a_build_leaves_on_files(string attribute, int faults)
+    {
+        ExtendedAttributes.Set(FileOf(await LoadAsync(), "etc"), attribute, "y"u8);
+
+        Assert.Equal(faults, (await CheckAsync(isFull: true)).Count);
+    }
+
+    [Fact]
+    public async Task The_mode_of_a_whiteout_is_no_content()
+    {
+        var directory = FileOf(await LoadAsync(), "etc");
+        using (var parent = ByteDirectory.Open(directory))
+            Assert.True(parent.TryMakeNode("gone"u8, FileKind.CharacterDevice));
+        var unpacked = TreeHash.Of(directory, withContent: true, Stop);
+
+        File.SetUnixFileMode(Path.Combine(directory, "gone"), UnixFileMode.None);
+
+        Assert.Equal(unpacked, TreeHash.Of(directory, withContent: true, Stop));
     }
 
     [Fact]
