@@ -106,7 +106,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind MovedVariable = Question(
         "moved-variable", RiskKind.OtherData,
-        "`orc migrate` changes the name of the node in a variable of a global service with data.");
+        "`orc migrate` changes the name of the node in a variable of a global service or a plain container with data.");
 
     public static readonly FindingKind OtherData = Risk(
         "other-data", RiskKind.OtherData,

@@ -13,6 +13,10 @@ internal sealed partial class MoveFindings(MovingStack stack, IReadOnlyCollectio
 {
     private const string WriteValue = "write the present value into the compose file";
 
+    /// <summary>False for plain containers. Docker has not expanded their placeholders, so no file has such a value in
+    /// its name.</summary>
+    public bool IsOfSwarm { get; init; } = true;
+
     public static bool MountsSocket(ServiceSpec service) =>
         service.Container.Mounts.Any(mount => MovingStack.IsSocket(mount.Source));
 
@@ -41,7 +45,7 @@ internal sealed partial class MoveFindings(MovingStack stack, IReadOnlyCollectio
         var isLabel = service.Mode == ServiceMode.Global && !ChangesNode(PlaceholdersIn(container.Hostname), data);
         if (ChangesNode(words, data))
             yield return Create(
-                isLabel ? FindingKind.MovedVariable : FindingKind.MovedName, service, "node",
+                isLabel || !IsOfSwarm ? FindingKind.MovedVariable : FindingKind.MovedName, service, "node",
                 "its placeholder for the node gets another value, and programs such as RabbitMQ then miss their data",
                 WriteValue);
         if (words.Contains(".Task.Slot") && MayChangeSlots(service, data))

@@ -42,7 +42,11 @@ internal sealed class MoveForecast(Session session, DockerFleet fleet, DockerSur
     {
         Warnings.AddRange(files.Warnings.Where(warning => !IsOfShellPath(warning))
             .Select(warning => $"stack {stack.Name}: {warning}"));
-        Findings.AddRange(new MoveFindings(stack, await ReadPermitsAsync(stack, cancellation)).Find());
+        var findings = new MoveFindings(stack, await ReadPermitsAsync(stack, cancellation))
+        {
+            IsOfSwarm = rules.FindInDocker(stack) is not { IsSwarm: false },
+        };
+        Findings.AddRange(findings.Find());
         var brought = stack.Spec.Services.Where(each => stack.Plan.Images.Any(i => i.Name == each.Container.Image));
         var request = new PlanStackRequest
         {

@@ -48,10 +48,21 @@ public sealed class MoveFindingTests
         Assert.Equal(kinds, FindKinds(scene));
     }
 
-    private static string FindKinds(DockerScene scene)
+    [Fact]
+    public void A_plain_container_only_asks_because_Docker_has_not_expanded_its_variable()
+    {
+        var scene = new DockerScene();
+        var container = scene.AddProject("services: {web: {image: app, environment: ['A={{.Node.ID}}'], "
+            + "volumes: ['data:/data']}}\nvolumes: {data: {}}", "shop_data:/data");
+        container["Config"]!["Env"] = new JsonArray("A={{.Node.ID}}");
+
+        Assert.Equal("moved-variable", FindKinds(scene, isOfSwarm: false));
+    }
+
+    private static string FindKinds(DockerScene scene, bool isOfSwarm = true)
     {
         var (review, spec) = scene.Review();
-        var findings = new MoveFindings(new MovingStack(review.Plan, spec, "/m"), []).Find();
+        var findings = new MoveFindings(new MovingStack(review.Plan, spec, "/m"), []) { IsOfSwarm = isOfSwarm }.Find();
         return string.Join(' ', findings.Select(finding => finding.Kind.Name));
     }
 }
