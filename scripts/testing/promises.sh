@@ -1,11 +1,12 @@
 # Sourced by test.sh: runs the examples and scripts of the last release, unchanged, on today's programs.
 
-# The release gets the images and tools that are here already.
+# The release gets the images and tools that are here already. Its packages get the version of today's programs.
 unpack_release() { # DIRECTORY
   [ ! -d "$1" ] || return 0
   git rev-parse --verify --quiet "${last_release:?}^{commit}" >/dev/null ||
     fail "this clone lacks the release $last_release; run: git fetch --unshallow" || return
-  mkdir "$1" && git archive "$last_release" | tar -C "$1" -x && ln -s "$PWD"/{.cache,out,node_modules} "$1"
+  mkdir "$1" && git archive "$last_release" | tar -C "$1" -x && ln -s "$PWD"/{.cache,out,node_modules} "$1" &&
+    cp Directory.Build.props "$1"
 }
 
 as_released() { # DIRECTORY OPTION...
