@@ -31,7 +31,8 @@ public sealed class PeerReach(ClusterState state, IReadOnlyDictionary<string, Ma
         var against = _witnesses[node.Id].Count() + (known is null ? 0 : others.Count(o => !reports.ContainsKey(o.Id)));
         if (against * 2 <= others.Count || (known is null && against < MinWitnesses))
             return null;
-        return known ?? new NodeCondition
+        // The message must not depend on the order in which the reports have arrived.
+        return !_witnesses.Contains(node.Id) ? known : new NodeCondition
         {
             Kind = NodeConditionKind.NodeIsolated,
             Message = $"most workers cannot reach its containers ({NamesOf(_witnesses[node.Id])[0]}: {Carrier} "

@@ -52,6 +52,20 @@ public sealed class NodeConditionTests
     }
 
     [Fact]
+    public void A_late_report_gives_the_same_finding_as_an_early_one()
+    {
+        _cluster.AddNode("d");
+        _reports["d"] = new MachineReport();
+        Cut("a", "c", "d");
+        Pass(seconds: 1);
+
+        Cut("a", "b");
+        Pass(seconds: 1);
+
+        Assert.EndsWith("(b: VXLAN carries nothing to a)", _cluster.State.Nodes["a"].Condition.Message);
+    }
+
+    [Fact]
     public void One_closed_path_isolates_no_node()
     {
         Cut("a", "b");
