@@ -15,18 +15,20 @@ internal sealed record PeerPath(Peer Peer, IPAddress Gateway, IPAddress? Contain
         IEnumerable<Peer> peers, IEnumerable<ServiceEndpoint> endpoints, IReadOnlyList<ClusterNetwork> networks,
         bool inTunnel)
     {
+        var known = networks.ToDictionary(network => network.Id);
+        // A ping into a network that this node lacks would leave by the default route, outside the tunnel.
         var backends = endpoints.SelectMany(endpoint => endpoint.Networks)
+            .Where(network => known.ContainsKey(network.NetworkId))
             .SelectMany(network => network.Backends, (network, backend) => (network.NetworkId, Backend: backend))
             .ToLookup(each => each.Backend.NodeId);
-        var known = networks.ToDictionary(network => network.Id);
-        PeerPath? Through(Peer peer, ClusterNetwork? network, Backend? backend) =>
+        PeerPath? Through(Peer peer, ClusterNetwork network, Backend? backend) =>
             (inTunnel ? NodeNumber.TunnelAddress(peer.Number) : FindGateway(network, peer)) is { } gateway
                 ? new PeerPath(peer, gateway, backend is null ? null : IPAddress.Parse(backend.Address)) : null;
         return peers.SelectMany(peer => backends[peer.NodeId]
-            .Select(each => Through(peer, known.GetValueOrDefault(each.NetworkId), each.Backend))
+            .Select(each => Through(peer, known[each.NetworkId], each.Backend))
             .Concat(networks.Select(network => Through(peer, network, null))).OfType<PeerPath>().Take(1));
     }
 
-    private static IPAddress? FindGateway(ClusterNetwork? network, Peer peer) =>
-        network is null ? null : Addressing.PartOf(network, peer.Number)?.Gateway;
+    private static IPAddress? FindGateway(ClusterNetwork network, Peer peer) =>
+        Addressing.PartOf(network, peer.Number)?.Gateway;
 }

@@ -33,6 +33,16 @@ public sealed class PeerWatchTests
         Assert.Equal((0, 0), (_avoided.Count, _watch.Unreached.Count));
     }
 
+    [Fact]
+    public void No_path_leads_into_a_network_that_this_node_lacks()
+    {
+        var backend = new Backend { NodeId = "other", Address = Container };
+        var endpoint = new ServiceEndpoint();
+        endpoint.Networks.Add(new EndpointNetwork { NetworkId = "n", Backends = { backend } });
+
+        Assert.Empty(PeerPath.To([_path.Peer], [endpoint], networks: [], inTunnel: true));
+    }
+
     [Theory]
     [InlineData(Gateway)]
     [InlineData(Container)]
