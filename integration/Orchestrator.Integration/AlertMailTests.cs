@@ -6,6 +6,9 @@ public sealed class AlertMailTests(Lab lab) : LabTest
 {
     private const string Image = $"{Lab.Registry}/apps/base:1";
 
+    // The guide to alerts names the cluster, and may have run on the same lab.
+    private const string InCluster = "( in prod)?";
+
     [Fact]
     [Slow(Part.Shipped)]
     [DetectsFailures]
@@ -23,7 +26,7 @@ public sealed class AlertMailTests(Lab lab) : LabTest
         Assert.Contains("Test message", await ReadAsync());
 
         (await lab.ScriptAsync("power-off", "agent2")).Succeeded();
-        Assert.Matches("Outage: .*text/plain.*agent2: .*Remedy: .*Effect: ", await ReadAsync());
+        Assert.Matches($"Outage{InCluster}: .*text/plain.*agent2: .*Remedy: .*Effect: ", await ReadAsync());
         await AwaitAlertsAsync("sent to ops");
         await AwaitAlertsAsync("after the loss of agent2");
         await ReplaceLeaderAsync();
@@ -31,7 +34,7 @@ public sealed class AlertMailTests(Lab lab) : LabTest
         (await lab.ScriptAsync("heal", "agent2")).Succeeded();
         (await lab.ScriptAsync("start", "agent2")).Succeeded();
 
-        Assert.Contains("Resolved: agent2 answers again", await ReadAsync());
+        Assert.Matches($"Resolved{InCluster}: agent2 answers again", await ReadAsync());
         Assert.Contains("runs again", await ReadAsync());
         await AwaitAlertsAsync("no problems");
         var withGone = await AddChannelAsync("letter box", "--ca", "mail.pem", "--to", "gone@example.com");

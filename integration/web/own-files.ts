@@ -101,7 +101,12 @@ async function compareAndReturn(page: Page): Promise<void> {
   await inspect(page, "own-history", "# see .env");
   await press(page, "Return to this");
   await page.getByLabel(`Type ${stack} to confirm`).fill(stack);
-  await confirm(page, `orc stack rollback ${stack} --to 1`);
+  const dialog = page.getByRole("dialog", { name: `Return ${stack} to apply 1?` });
+  await awaitText(dialog, `orc stack rollback ${stack} --to 1`);
+  await dialog.locator("[type=submit]").click();
+  await awaitText(page, "would start an earlier image on data");
+  await press(page, "Accept and go on");
+  await dialog.waitFor({ state: "detached" });
   await follow(page, "Edit");
   assert.equal(await field(page, "compose.yaml").inputValue(), file);
   await press(page, "Edit the export instead");
