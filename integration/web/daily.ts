@@ -120,6 +120,8 @@ async function stopAndStart(page: Page): Promise<void> {
   await orc("stack", "start", stack);
   assert.match(await orc("service", "ls", stack), /2\/2/);
   await act(page, "Remove", { confirmName: stack }, `orc stack rm ${stack}`);
+  // The row shows only the newest content, which has no user even now.
+  await orc("stack", "rm", stack, "--wait");
   await page.goto(`${url}#/secrets`);
   await awaitText(rowOf(page, secret), "No service");
   await act(rowOf(page, secret), "Remove", { confirmName: secret }, `orc secret rm ${secret}`);

@@ -104,7 +104,8 @@ public sealed class MoveStepTests : IAsyncLifetime
     [Fact]
     public async Task A_risk_is_named_in_both_steps_and_stops_the_move_until_it_is_accepted()
     {
-        _docker.Container["Config"]!["Env"]!.AsArray().Add("NAME={{.Node.ID}}");
+        _docker.Container["Config"]!["Env"]!.AsArray().Add(
+            "NAME={{index .Service.Labels \"com.docker.stack.namespace\"}}");
 
         var (review, move) = (await MigrateAsync(), await MigrateAsync("--move"));
 
