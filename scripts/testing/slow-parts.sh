@@ -78,7 +78,7 @@ publish_as_shipped() {
 }
 
 run_parts() { # [PART...]
-  local part names=$* suite_seconds=5400
+  local part names=$* suite_seconds=3000
   [ -n "$names" ] || names=$(scripts/testing/changed-parts.sh "${SINCE:-HEAD}") || exit 2
   [ -n "$names" ] || { echo "test: no change since ${SINCE:-HEAD} concerns a slow part; see SINCE and PART"; exit; }
   read -ra chosen <<<"$names"
