@@ -34,7 +34,7 @@ public static class NodeRemoval
     /// </summary>
     public static IEnumerable<DataObstacle> LastCopies(ClusterState state, string nodeId) =>
         from volume in state.Volumes.Values
-        where volume.On(nodeId) is { LeftBehind: true } || volume.Copies.Any(copy => copy.IsFollowedBy(nodeId))
+        where volume.On(nodeId) is { LeftBehind: true } || volume.Copies.Any(copy => MayHaveSnapshots(copy, nodeId))
         let obstacle = DataRules.WhyNotDelete(state, volume, nodeId)
         where obstacle is { Kind: DataObstacleKind.MayBeLast }
         select obstacle;
@@ -43,6 +43,10 @@ public static class NodeRemoval
     /// comes back, or until a backup is restored.</summary>
     public static IEnumerable<string> Lost(ClusterState state, string nodeId) =>
         state.Volumes.Values.Where(v => v.On(nodeId) is { LeftBehind: false, RemovedNode.Length: > 0 }).Select(v => v.Name).Order(StringComparer.Ordinal);
+
+    // A former standby stays an extender until the present one has a copy.
+    private static bool MayHaveSnapshots(VolumeCopy copy, string nodeId) =>
+        copy.IsFollowedBy(nodeId) || copy.Standby?.Extenders.Contains(nodeId) == true;
 
     // A stack that waits for its backups needs all records, also those of data that it could otherwise do without.
     private static IEnumerable<Volume> Kept(ClusterState state, Node node, bool force) =>

@@ -109,6 +109,20 @@ public sealed class LeaseRecallsTests
     }
 
     [Fact]
+    public void A_former_standby_cannot_be_removed_while_the_owner_is_lost()
+    {
+        _story.ReportFiles("");
+        Cluster.Drain("b");
+        _story.Pass(0);
+        Assert.Equal("c", _story.Group.Record.NodeId);
+        Assert.Null(NodeRemoval.Obstacle(Cluster.State, Cluster.State.Nodes["b"]));
+
+        _story.Lose("a");
+
+        Assert.Contains("bring back a", NodeRemoval.Obstacle(Cluster.State, Cluster.State.Nodes["b"]));
+    }
+
+    [Fact]
     public void A_standby_whose_upgrade_was_taken_back_need_not_answer()
     {
         Cluster.Register("b", extends: false);
