@@ -114,9 +114,14 @@ internal sealed class RolloutProgress
     public bool IsProven(Replica replica) => _proof.IsProven(replica);
 
     /// <summary>Returns whether the old replica beside this one may stop. The last ones stay for the whole watch, so
-    /// that a version which crashes late leaves something that serves.</summary>
-    public bool MayTakeOver(Replica replica, List<SlotView> views) =>
-        IsJudged && views.TrueForAll(HasBegun) ? _proof.IsWatched(replica) : IsProven(replica);
+    /// that a version which crashes late leaves something that serves. Without a rollout, no other slot follows.
+    /// </summary>
+    public bool MayTakeOver(Replica replica, Replica old, List<SlotView> views)
+    {
+        var isLast = _service.IsUnderWay()
+            ? IsJudged && views.TrueForAll(HasBegun) : old.SpecRevision != replica.SpecRevision;
+        return isLast ? _proof.IsWatched(replica) : IsProven(replica);
+    }
 
     /// <summary>Returns how many further slots may be replaced now.</summary>
     /// <param name="views">The slots, with the decisions that were made about them so far.</param>

@@ -179,6 +179,13 @@ internal sealed partial class ServiceRound(
                 _outdated.Add((view, kept));
             return;
         }
+        // A drained node is emptied in any case, so a successor that already serves must finish that move first.
+        if (round.IsDrained(_groups.InOrder(view.Up).First())
+            && _groups.Staying(view).Find(r => r.IsServing()) is { } successor)
+        {
+            KeepAlone(view, successor);
+            return;
+        }
         var old = KeepBest(view, view.Up)!;
         view.IsGood = old.IsHealthy();
         if (_moves.MustLeave(old))
@@ -236,7 +243,7 @@ internal sealed partial class ServiceRound(
     // enough that the successor runs, because one that crashes at once also runs for a moment.
     private bool CanGo(Replica other, Replica keeper) => keeper.IsServing()
         && _groups.IsConfirmed(keeper)
-        && (!IsKeptForProof(other, keeper) || _rollout.MayTakeOver(keeper, _views));
+        && (!IsKeptForProof(other, keeper) || _rollout.MayTakeOver(keeper, other, _views));
 
     // Returns whether the other replica must stay until its successor, "keeper", has run long enough to count as
     // stable. A replica that was created after "keeper" need not stay, because "keeper" does not replace it.

@@ -29,6 +29,20 @@ public sealed class PullsFirstTests
     }
 
     [Fact]
+    public void A_replica_that_takes_over_from_a_drained_node_stays_until_the_next_image_is_there()
+    {
+        AddNodes("a", "b");
+        Apply(Specs.Service("web", 1, "v1").Reserve(3, 10));
+        _cluster.Drain(Running().NodeId);
+        Apply(Specs.Service("web", 1, "v2").Reserve(3, 10), steps: 5);
+        var successor = _cluster.Live("web").Single(r => r.Spec.Container.Image == "v2" && r.IsServing());
+
+        Apply(Specs.Service("web", 1, "v3").Reserve(3, 10), steps: 40);
+
+        Assert.Equal((successor.Id, "v3"), (Running().Id, Preparing().Spec.Container.Image));
+    }
+
+    [Fact]
     public void A_pull_that_fails_stops_nothing_and_is_tried_again()
     {
         AddNodes("a", "b");

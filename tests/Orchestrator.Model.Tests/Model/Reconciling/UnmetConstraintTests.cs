@@ -74,6 +74,25 @@ public sealed class UnmetConstraintTests
     }
 
     [Fact]
+    public void An_old_replica_stays_for_the_whole_watch_if_the_constraint_interrupts_an_update()
+    {
+        var startFirst = new RolloutPolicy { Order = RolloutOrder.StartFirst };
+        ServiceSpec Version(string image) => Specs.Service("web", 1, image).With(web => web.Update = startFirst);
+        // Neither of the next two versions has proved itself, so the newer one goes on.
+        Start(Specs.Service("web", 1, "good"));
+        _cluster.Apply(Specs.Service("web", 1, "one"));
+        _cluster.Apply(Version("two"));
+
+        _cluster.Apply(Version("three").With(web => web.Constraints.Add("node.labels.disk==ssd")));
+        _cluster.Skip(2000);
+        _cluster.Settle();
+        Assert.Equal(["one", "two"], Serving.Select(replica => replica.Spec.Container.Image));
+
+        _cluster.Settle(6000);
+        Assert.Equal(["two"], Serving.Select(replica => replica.Spec.Container.Image));
+    }
+
+    [Fact]
     public void A_replica_stays_if_the_allowed_node_has_no_room()
     {
         _cluster.AddNode("small", cpus: 1, labels: [new("disk", "ssd")]);
