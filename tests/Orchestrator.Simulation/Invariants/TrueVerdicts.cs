@@ -19,6 +19,7 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
 
     private readonly Dictionary<string, Waiter> _waiters = [];
     private readonly Dictionary<string, Start> _starts = [];
+    private readonly HashSet<(string ServiceId, ulong SpecRevision)> _withoutSlots = [];
 
     // The cluster measures a monitor by the leader's clock, which a fault or an election can put forward.
     private readonly List<(ulong Revision, long AheadMs)> _clocks = [];
@@ -30,6 +31,7 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
 
     public override void Applied(ClusterState before, LogEntry entry)
     {
+        NoteRolloutsWithoutSlots(entry);
         if (Cluster.ChangesStacks && entry.Change.NowMs > 0)
             _clocks.Add((entry.Revision, entry.Change.NowMs - Cluster.Time.NowMs));
         if (!Cluster.ChangesStacks || entry.Result.Refusal is not null || entry.Result.Revision != entry.Revision
@@ -107,7 +109,8 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
         var isWatched = service is { History.Count: > 0, Spec.Container: { Healthcheck: null, Probes: null } }
             && !state.ReplicasOf(service.Id).Slots.Values.Any(slot => service.Rests(slot.All));
         var monitorMs = service.Spec.Update is { MonitorMs: > 0 } policy ? policy.MonitorMs : isWatched ? WatchMs : 0;
-        if (service.SpecRevision != waiter.Change.Revision || service.Spec.IsJob() || HadNoSlots(state, service))
+        if (service.SpecRevision != waiter.Change.Revision || service.Spec.IsJob()
+            || _withoutSlots.Contains((service.Id, service.SpecRevision)))
             return null;
         var starts = _starts.Values.Where(each => each.Assignment.ServiceId == service.Id
             && each.SpecRevision == service.SpecRevision).Select(each => Cluster.Time.NowMs - each.AtMs).ToList();
@@ -116,10 +119,15 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
             ? $"has run for only {starts.Max()} ms of its monitor of {monitorMs} ms" : null;
     }
 
-    // A rollout without any slot is complete at once, such as that of a global service whose nodes are down.
-    private static bool HadNoSlots(ClusterState state, Service service) => service.Rollout.FinishedMs > 0
-        && state.ReplicasOf(service.Id).All.Where(replica => replica.SpecRevision == service.SpecRevision)
-            .All(replica => replica.CreatedMs >= service.Rollout.FinishedMs);
+    // A rollout without any slot is complete at once, such as that of a global service whose nodes are down or drained.
+    private void NoteRolloutsWithoutSlots(LogEntry entry)
+    {
+        foreach (var rollout in entry.Change.Operations.Select(operation => operation.SetRollout))
+            if (rollout is { State: RolloutState.RolloutComplete }
+                && entry.State.Services.GetValueOrDefault(rollout.ServiceId) is { } service
+                && AskedSlots.Of(entry.State, service).Count == 0)
+                _withoutSlots.Add((service.Id, rollout.SpecRevision));
+    }
 
     private sealed record Waiter(StackJudge Judge, AppliedChange Change, long SinceMs);
 
