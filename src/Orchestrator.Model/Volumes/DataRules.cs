@@ -20,7 +20,7 @@ public static class DataRules
             return Obstacle(DataObstacleKind.Rival, rivals.Select(rival => NameOf(state, volume, rival)));
         if (copy.Identity is null)
             return null;
-        if (Awaited(state, copy) is [_, ..] awaited)
+        if (Awaited(state, volume, copy) is [_, ..] awaited)
             return Obstacle(DataObstacleKind.Unconfirmed, awaited.Select(node => node.Hostname)) with
             {
                 IsMissing = copy.IsMissing,
@@ -95,12 +95,14 @@ public static class DataRules
         ? [.. state.Nodes.Values.Where(node => node.RestoreId != cluster.RestoreId && node.Description.KeepsStandbys)]
         : [];
 
-    private static List<Node> Awaited(ClusterState state, VolumeCopy copy) =>
-        copy.RestoreId == state.Cluster?.RestoreId || !copy.Filled || !HasStandby(state, copy)
+    private static List<Node> Awaited(ClusterState state, Volume volume, VolumeCopy copy) =>
+        copy.RestoreId == state.Cluster?.RestoreId || !copy.Filled || !HasStandby(state, volume, copy)
             ? [] : Absent(state).FindAll(node => node.Id != copy.NodeId);
 
-    private static bool HasStandby(ClusterState state, VolumeCopy copy) => copy.Standby is not null
-        || copy.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId)?.Spec.HasStandby() == true);
+    // A service that has a new name is no recorded user yet.
+    private static bool HasStandby(ClusterState state, Volume volume, VolumeCopy copy) => copy.Standby is not null
+        || copy.Users.Select(user => user.ServiceId).Concat(VolumeNeeds.Of(state, volume, copy))
+            .Any(id => state.Services.GetValueOrDefault(id)?.Spec.HasStandby() == true);
 
     // The name must work in a command, and a machine that has joined anew has the hostname of its old node.
     private static string NameOf(ClusterState state, Volume volume, VolumeCopy copy)

@@ -30,6 +30,21 @@ public sealed class WaitingDataTests
     }
 
     [Fact]
+    public void A_service_with_a_new_name_also_waits_for_the_absent_nodes_after_a_restore()
+    {
+        var cluster = DataCluster.Start(DataCluster.WithStandby());
+        var backup = cluster.State;
+        cluster.RestoreAlone(backup);
+        cluster.ReturnFrom(backup, "a");
+
+        cluster.Apply(DataCluster.WithStandby().With(service => service.Name = "store"));
+        cluster.Settle(120_000);
+
+        Assert.Equal(DataObstacleKind.Unconfirmed, cluster.WhyNotStart("a")?.Kind);
+        Assert.Equal("", Assert.Single(cluster.Live("store")).NodeId);
+    }
+
+    [Fact]
     public void A_restored_cluster_does_not_offer_the_files_of_a_node_that_is_down()
     {
         var cluster = new StandbyStory().Cluster;
