@@ -14,6 +14,9 @@ internal sealed record Explanation
     public static Explanation OldReplicaStops { get; } =
         new(ReplicaReason.OldReplica, "starts when the old replica has stopped");
 
+    public static Explanation OtherReplicasFirst { get; } = new Explanation(
+        ReplicaReason.OldReplica, "replaces the old replica when the other replicas of the service run well");
+
     public static Explanation NoOtherPlace { get; } =
         new(ReplicaReason.NoOtherPlace, "stopped: it had to leave its node, and there was no other place");
 

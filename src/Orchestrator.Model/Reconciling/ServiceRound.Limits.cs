@@ -120,7 +120,10 @@ internal sealed partial class ServiceRound
         var mayStop = twin.Replica.FailuresInRow == 0
             && (!old.IsServing() || LimitBudget.MayStop(view.Number, IsCurrent(old)));
         if (!mayStop && twin is { IsNew: false, Replica.Preparation.Done: true })
+        {
             Exchanges.Keep(twin, old);
+            round.Explain(twin.Replica, Explanation.OtherReplicasFirst);
+        }
         else if (Exchanges.Next(twin, old) == ExchangeStep.Stop && mayStop)
         {
             view.Shut(old);

@@ -32,10 +32,15 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         // keeps both versions.
         var stopped = slots.Any(s => s.Why == "");
         foreach (var (number, why) in slots)
-            if (why is { Length: > 0 } && !(stopped && service.HasNoTraffic())
+            if (why is { Length: > 0 } && !(stopped && (service.HasNoTraffic() || HasReadyTwin(state, service, number)))
                 && !(stopped && Serving(state, service, number) is { } old && old.SpecRevision != service.SpecRevision))
                 yield return $"{service.Id}.{number} ({service.Spec.Container.Image}): {why}";
     }
+
+    // New limits reach the slots in turn, as an update does.
+    private static bool HasReadyTwin(ClusterState state, Service service, int number) =>
+        state.ReplicasOf(service.Id).Slot(number).All.Where(r => r.IsLive()).ToList() is [var old, var twin]
+        && old.IsServing() && !twin.Spec.HasLimitsOf(old.Spec) && twin.WhyWaiting() == ReplicaReason.OldReplica;
 
     private static Replica? Serving(ClusterState state, Service service, int number) =>
         state.ReplicasOf(service.Id).Slot(number).All.Where(r => r.IsLive()).ToList() is [var one]
