@@ -45,6 +45,10 @@ internal sealed partial class ServiceRound
 
     private bool HasOldLimits(Replica replica) => ReplicaLimits.AreOld(round.State, service, replica);
 
+    // The leader can decide on a replica just before a demand changes. The state would refuse each place for it.
+    private void DropUnplacedWithOldLimits(SlotView view) =>
+        view.Up.FindAll(replica => !replica.IsPlaced() && HasOldLimits(replica)).ForEach(replica => view.Shut(replica));
+
     private static void Drop(SlotView twins)
     {
         foreach (var twin in twins.Up.ToList())

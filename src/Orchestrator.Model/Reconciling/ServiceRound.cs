@@ -135,6 +135,7 @@ internal sealed partial class ServiceRound(
     private void CleanUp(SlotView view)
     {
         view.RemoveEnded(historyMax);
+        DropUnplacedWithOldLimits(view);
         _moves.Expel(view);
         _moves.KeepWithoutSuccessor(view);
     }

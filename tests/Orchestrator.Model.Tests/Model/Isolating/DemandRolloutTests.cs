@@ -34,6 +34,24 @@ public sealed class DemandRolloutTests
     }
 
     [Fact]
+    public void A_waiting_replica_that_was_decided_before_the_demand_is_made_anew()
+    {
+        Apply("one");
+        var late = new Replica
+        {
+            Id = "late", ServiceId = Web.Id, Slot = 4, SpecRevision = Web.SpecRevision, Spec = Web.Spec,
+        };
+        Do(Demand(Isolation.User));
+
+        _cluster.Do(
+            new Operation { ScaleService = new ScaleService { ServiceId = Web.Id, Replicas = 4 } },
+            new Operation { CreateReplica = late });
+        _cluster.Settle(2000);
+
+        Assert.Equal(["one User", "one User", "one User", "one User"], Running);
+    }
+
+    [Fact]
     public void A_pause_stays()
     {
         Apply("one");
