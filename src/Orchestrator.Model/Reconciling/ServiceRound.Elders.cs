@@ -1,4 +1,5 @@
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -44,7 +45,9 @@ internal sealed partial class ServiceRound
         // After its end on a drained node, the next elder would have no move that lets it run beside the new version.
         var mayRunBeside = MayStartBeside(last) || up.Exists(_moves.MustLeave)
             || (_moves.MustLeave(last) && !round.IsDrained(last));
-        return isWanted && mayRunBeside && old[false].All(view.Ended.Contains) ? last : null;
+        // A node gives a volume to the newest replica, so the two versions would stop each other without end.
+        var isRival = SoleUse.IsNeededBy(last.Spec) && view.Up.Exists(r => IsCurrent(r) && r.IsPlaced());
+        return isWanted && mayRunBeside && !isRival && old[false].All(view.Ended.Contains) ? last : null;
     }
 
     private static bool WasStopped(Replica replica) =>

@@ -20,6 +20,12 @@ internal static class StandIns
             own.Constraints.Clear();
             own.Constraints.Add(service.FormerConstraints.All);
         }
+        // A label that the old version needs may be gone, and its replicas must still find a place.
+        else if (!FormerConstraints.AreMet(state, own.Constraints))
+        {
+            own.Constraints.Clear();
+            own.Constraints.Add(service.Spec.Constraints);
+        }
         return new Service
         {
             Id = service.Id, Stack = service.Stack, Name = service.Name, Sleep = service.Sleep, Spec = own,

@@ -48,6 +48,20 @@ public sealed class ElderTests
     }
 
     [Fact]
+    public void A_crashed_old_replica_returns_although_no_node_meets_its_constraint_any_more()
+    {
+        _cluster.Do(new Operation { UpdateNode = new UpdateNode { NodeId = "a", SetLabels = { ["disk"] = "ssd" } } });
+        Put(Web("one").With(web => web.Constraints.Add("node.labels.disk==ssd")));
+        Put(Web("bad"));
+        _cluster.Do(new Operation { UpdateNode = new UpdateNode { NodeId = "a", SetLabels = { ["disk"] = "hdd" } } });
+
+        _cluster.End(_cluster.Live("web").First(replica => replica.Spec.Container.Image == "one"), 1);
+        Pass();
+
+        Assert.True(Old.IsServing());
+    }
+
+    [Fact]
     public void A_correction_replaces_the_restarted_old_replica()
     {
         Put(Web("bad"));
