@@ -94,7 +94,11 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
     // count as failures of this rollout.
     private bool IsNew(Replica replica) =>
         replica.SpecRevision == service.SpecRevision
-        && (IsThere(replica) || HasDoneItsWork(replica) || replica.CreatedMs >= service.Rollout.StartedMs);
+        && (IsThere(replica) || HasDoneItsWork(replica) || IsOfThisRollout(replica));
+
+    // The clock of a later leader may be behind, so the order of the revisions counts, too.
+    private bool IsOfThisRollout(Replica replica) => _all.Slot(replica.Slot).All.Any(other =>
+        other.CreatedRevision <= replica.CreatedRevision && other.CreatedMs >= service.Rollout.StartedMs);
 
     private bool HasDoneItsWork(Replica replica) =>
         replica.State() == ReplicaState.Complete
