@@ -7,6 +7,9 @@ namespace Orchestrator.Cli;
 /// check, a command would act on the real names before it fails on such a one.</summary>
 internal static class UnknownFlags
 {
+    private static readonly string[] PathArguments =
+        ["FILE", "file", "ARCHIVE", "ROOTFS", "SOURCE", "TARGET", "CONTEXT"];
+
     /// <summary>Drops the words by which other tools skip a question, if they stand in a list beside real names.
     /// Scripts have these words, and they gain no meaning here.</summary>
     public static string[] DropHarmless(Command root, string[] words, ParseResult parse)
@@ -46,8 +49,12 @@ internal static class UnknownFlags
             // With --service, no image comes before the container's command.
             { CaptureRemainingTokens: true } => TokensOf(parse, argument).Take(RunsAsService(parse) ? 0 : 1),
             Argument<int> or Argument<int?> => TokensOf(parse, argument).Where(t => !int.TryParse(t.Value, out _)),
+            _ when PathArguments.Contains(argument.Name) => TokensOf(parse, argument).Where(t => !IsPath(t.Value)),
             _ => TokensOf(parse, argument),
         });
+
+    // Scripts pass files whose names begin with a dash, and no flag has a dot or a slash in its name.
+    private static bool IsPath(string word) => Path.Exists(word) || word.Split('=')[0].AsSpan().ContainsAny('.', '/');
 
     private static bool RunsAsService(ParseResult parse) => parse.CommandResult.Children.OfType<OptionResult>()
         .Any(result => result is { Option.Name: "--service", Implicit: false });

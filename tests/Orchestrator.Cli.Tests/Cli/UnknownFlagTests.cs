@@ -57,6 +57,8 @@ public sealed class UnknownFlagTests
     [InlineData("restart -f", "-f")]
     [InlineData("rollback --force", "--force")]
     [InlineData("cluster restore -y", "-y")]
+    [InlineData("secret create key --from=key.txt", "--from")]
+    [InlineData("stack rm shop -ccompose.yaml", "-ccompose.yaml")]
     public async Task The_refusal_names_the_flag(string command, string flag, int code = 2)
     {
         await using var cluster = await FakeCluster.StartAsync();
@@ -103,12 +105,26 @@ public sealed class UnknownFlagTests
     [InlineData("logs --grep -x web")]
     [InlineData("volume rm --node=a a")]
     [InlineData("secret create key -")]
+    [InlineData("secret create key -key.txt")]
+    [InlineData("cluster backup -backups/monday")]
     public void Values_and_the_command_of_a_container_keep_their_dashes(string command)
     {
         var (parse, unknownFlag) = CommandWords.Parse(Programs.All["orc"], command.Split(' '));
 
         Assert.Null(unknownFlag);
         Assert.Empty(parse.Errors);
+    }
+
+    [Fact]
+    public void An_existing_file_keeps_its_dash()
+    {
+        var file = $"-k{Guid.NewGuid():N}";
+        string? FindFlag() => CommandWords.Parse(Programs.All["orc"], ["secret", "create", "key", file]).UnknownFlag;
+        Assert.Equal(file, FindFlag());
+
+        using var created = File.Create(file, bufferSize: 1, FileOptions.DeleteOnClose);
+
+        Assert.Null(FindFlag());
     }
 
     // The flag stands at each place among none to three names, except within the command of a container.
