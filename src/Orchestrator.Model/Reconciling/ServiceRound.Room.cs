@@ -36,6 +36,9 @@ internal sealed partial class ServiceRound
             || view.Up.Find(replica => !IsCurrent(replica) && replica.IsHealthy()) is not { } old
             || _rollout.HoldsBack(view) || _views.Exists(other => other != view && IsChanging(other)))
             return false;
+        // The replica's message is from an earlier round, and its cause may be gone.
+        if (Exchanges.TakeRoomBeside(WantedOf(view, next, isNew: false, []), old))
+            return false;
         view.Shut(next);
         view.IsGood = true;
         StopFirst(view, old);

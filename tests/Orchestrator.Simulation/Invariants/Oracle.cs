@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Invariants;
@@ -40,7 +41,8 @@ internal static class Oracle
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)
     {
         var path = spec.Container.Mounts.FirstOrDefault(m => m.Type == MountType.Bind)?.Source;
-        var name = path ?? (spec.StableIdentity ? $"{service.Stack}_data.{slot}" : $"{service.Stack}_data");
+        var name = path ?? FindKeptVolume(spec, slot)
+            ?? (spec.StableIdentity ? $"{service.Stack}_data.{slot}" : $"{service.Stack}_data");
         if (service.Spec.Mode == ServiceMode.Global || spec.Container.Mounts.Count == 0 || !state.Volumes.TryGetValue(name, out var volume))
             return true;
         var used = volume.Copies.Where(c => c.Users.Any(u => u.ServiceId == service.Id && u.Slot == slot)).ToList();
@@ -57,6 +59,11 @@ internal static class Oracle
         var wanted = own.Count > 0 ? own : inUse.Count > 0 ? inUse : free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
+
+    // A slot keeps its volume when its service gains or loses a stable identity.
+    private static string? FindKeptVolume(ServiceSpec spec, int slot) => spec.Container.Mounts
+        .SelectMany(mount => mount.KeptVolumes).Where(kept => kept.Key == slot || kept.Key == StableIdentity.AllSlots)
+        .Select(kept => kept.Value).FirstOrDefault();
 
     /// <summary>Returns whether a replica may be on the node although the service's constraints forbid it. An old
     /// version keeps its own constraints, and a service its former ones while no node meets the new ones.</summary>
