@@ -86,7 +86,7 @@ async function chooseVersion(page: Page): Promise<void> {
   await page.getByRole("dialog").getByLabel("Version").selectOption("3");
   await inspect(page, "rollback", "Version 4");
   await awaitText(page.getByRole("dialog"), "limits.memory: 128M → 96M");
-  await confirm(page, `orc rollout undo ${stack}/web --to 3`);
+  await confirm(page, `orc rollback ${stack}/web --to 3`);
   await awaitText(page, "back from version 4");
   await follow(page.getByRole("main"), "Timeline");
   await awaitText(page, "web: update_config.monitor: 1s → 2s");

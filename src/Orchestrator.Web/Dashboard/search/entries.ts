@@ -92,7 +92,7 @@ function ofService({ id, stack, name, spec, rollout, history, removing, stopped 
       [operates && spec?.job, `Run ${id} now`, `service run ${id}`],
       [steers, `Restart ${id}`, `rollout restart ${id}`],
       [steers && spec?.mode === "REPLICATED", `Scale ${id}`, `service scale ${id}`],
-      [steers && history.some(({ good }) => good), `Roll back ${id}`, `rollout undo ${id}`],
+      [steers && history.some(({ good }) => good), `Roll back ${id}`, `rollback ${id}`],
       [steers && rollout?.state === "ROLLOUT_CANARY", `Promote ${id}`, `rollout promote ${id}`],
       [steers && rollout?.state === "ROLLOUT_RUNNING" && !isPaused, `Pause ${id}`, `rollout pause ${id}`],
       [steers && isPaused, `Resume ${id}`, `rollout resume ${id}`],

@@ -166,8 +166,7 @@ function RollBack({ id, report }: { id: string; report: Report }) {
       label="Roll back"
       title={`Roll back ${id}?`}
       command={(values) => [
-        "rollout",
-        "undo",
+        "rollback",
         id,
         ...(chosen(values)?.usual ? [] : ["--to", `${chosen(values)?.version ?? "VERSION"}`]),
       ]}
