@@ -32,6 +32,7 @@ internal static class Machine
             RelaysCalls = true,
             KnowsWireguard = true,
             RunsHooks = true,
+            FillsVariables = true,
             KnowsPreviews = true,
             ReadsGit = true,
             ReadsGitVariables = true,

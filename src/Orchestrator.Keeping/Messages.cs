@@ -10,7 +10,7 @@ public static class KeeperProtocol
     /// The version of the messages. An engine that finds a keeper with another program file asks it to upgrade. Every
     /// version must therefore understand <see cref="MessageKind.Upgrade"/>.
     /// </summary>
-    public const int Version = 5;
+    public const int Version = 6;
 
     /// <summary>
     /// The first protocol version with leases, which limit how long a container may run without a renewal. A keeper
@@ -29,6 +29,9 @@ public static class KeeperProtocol
 
     /// <summary>The first version that knows <see cref="MessageKind.ThawAt"/>.</summary>
     public const int ThawVersion = 5;
+
+    /// <summary>The first version that knows <see cref="SecretVariableFile"/>. Earlier ones ignore it.</summary>
+    public const int SecretVariablesVersion = 6;
 
     /// <summary>The name of the keeper's Unix socket in the runtime's root directory.</summary>
     public const string SocketName = "keeper.sock";

@@ -224,6 +224,7 @@ internal sealed class ReplicaSurroundings(
         var image = await PullAsync(pull, report, cancellationToken);
         var contents = await Secrets.FetchAsync(replica, report, cancellationToken);
         var files = Secrets.Make(replica, contents);
+        var variables = Secrets.WriteVariables(replica, contents);
         replica = await Files.DeliverAsync(Paths.WithoutFleeting(replica), contents, cancellationToken);
         await Files.UpdateDirectoriesAsync(replica, contents, () => CheckData(replica), cancellationToken);
         var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
@@ -233,6 +234,7 @@ internal sealed class ReplicaSurroundings(
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
         var options = joined is null ? ContainerSetup.Of(replica, image, attachment, files)
             : ContainerSetup.Of(InNetworkOf(joined.Assignment, replica), image, AttachmentOf(joined), files);
+        options = options with { SecretVariables = variables };
         using var turn = await TakeTurnAsync(cancellationToken);
         await Task.Run(() => Create(replica, Owners.Join(replica, owners, options)), cancellationToken);
         return attachment;

@@ -46,13 +46,22 @@ internal sealed class SecretFiles(
         replica.Spec.Container.Secrets is { Count: > 0 } mounts
             ? Write(replica.ReplicaId, mounts, new SecretRendering(replica, contents, _node)) : [];
 
+    /// <summary>Writes the secret variables beside the files, which must be made first.</summary>
+    /// <returns>The path, or null if the replica has no such variables.</returns>
+    /// <exception cref="ContainerException">A variable cannot be filled in.</exception>
+    public string? WriteVariables(Assignment replica, IReadOnlyDictionary<string, SecretContent> contents)
+    {
+        if (replica.Spec.Container.SecretEnvironment.Count == 0)
+            return null;
+        var path = Path.Combine(CreateDirectory(replica.ReplicaId), "variables");
+        FileSystem.WriteAll(path, new SecretRendering(replica, contents, _node).RenderVariables());
+        return path;
+    }
+
     /// <summary>Gives an isolated replica its own copy of files in memory, because their owners must change.</summary>
     public BindMount Copy(string replicaId, BindMount shared)
     {
-        MemoryDirectory.Ensure(directory);
-        var files = Path.Combine(directory, replicaId);
-        Directory.CreateDirectory(files, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        var copy = Path.Combine(files, Guid.NewGuid().ToString("N"));
+        var copy = Path.Combine(CreateDirectory(replicaId), Guid.NewGuid().ToString("N"));
         FileTree.Copy(shared.Source, copy);
         return shared with { Source = copy, Owners = BindOwners.Changed };
     }
@@ -95,11 +104,9 @@ internal sealed class SecretFiles(
 
     private List<ContainerMount> Write(string replicaId, IReadOnlyList<SecretMount> mounts, SecretRendering rendering)
     {
-        MemoryDirectory.Ensure(directory);
-        var files = Path.Combine(directory, replicaId);
         // An earlier attempt may have left files behind.
         Remove(replicaId);
-        Directory.CreateDirectory(files, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var files = CreateDirectory(replicaId);
         var made = new List<ContainerMount>();
         foreach (var mount in mounts)
         {
@@ -110,5 +117,13 @@ internal sealed class SecretFiles(
             made.Add(new BindMount(path, mount.Target, ReadOnly: true) { Owners = BindOwners.Changed });
         }
         return made;
+    }
+
+    private string CreateDirectory(string replicaId)
+    {
+        MemoryDirectory.Ensure(directory);
+        var files = Path.Combine(directory, replicaId);
+        Directory.CreateDirectory(files, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        return files;
     }
 }

@@ -28,22 +28,33 @@ internal sealed class SecretRendering(
             ? template.Render(p => ValueOf(mount, p)) : throw new ContainerException($"{mount.Source}: {error}");
     }
 
-    private byte[] ValueOf(SecretMount mount, Placeholder placeholder) => placeholder.Word switch
+    /// <summary>Returns the content of a <see cref="Keeping.SecretVariableFile"/>.</summary>
+    /// <exception cref="ContainerException">A variable cannot be filled in.</exception>
+    public byte[] RenderVariables() =>
+        [.. replica.Spec.Container.SecretEnvironment.SelectMany(each => RenderVariable(each.Key, each.Value))];
+
+    private byte[] RenderVariable(string name, string text)
     {
-        "secret" => Other(mount, SecretKind.Secret, placeholder.Argument),
-        "config" => Other(mount, SecretKind.Config, placeholder.Argument),
-        _ => Encoding.UTF8.GetBytes(TextOf(placeholder)),
-    };
+        var (container, field) = (replica.Spec.Container, $"{SecretEnvironment.Key}.{name}");
+        if (SecretEnvironment.FindError(container, name, text) is { } error)
+            throw new ContainerException($"{field}: {error}");
+        var value = SecretEnvironment.Fill(container, name, Of, TextOf);
+        return SecretEnvironment.FindValueError(name, value) is { } unfit
+            ? throw new ContainerException($"{field}: {unfit}") : [.. Encoding.UTF8.GetBytes($"{name}="), .. value, 0];
+    }
+
+    private byte[] ValueOf(SecretMount mount, Placeholder placeholder) => placeholder.Word is "secret" or "config"
+        ? Other(mount, placeholder) : Encoding.UTF8.GetBytes(TextOf(placeholder));
 
     // Returns the content of another secret or config, which a template inserts. That content is not expanded itself,
     // because two templates could include each other endlessly.
-    private byte[] Other(SecretMount mount, SecretKind kind, string name) =>
-        replica.Spec.Container.Secrets.Where(m => m.Kind == kind && FileTemplate.IsNamed(m, name))
-            .MinBy(m => m.Source != name) is { } other && contents.GetValueOrDefault(other.Version) is { } content
+    private byte[] Other(SecretMount mount, Placeholder placeholder) =>
+        FileTemplate.FindMount(replica.Spec.Container, placeholder) is { } other
+        && contents.GetValueOrDefault(other.Version) is { } content
             ? content.Content.ToByteArray()
             : throw new ContainerException(
-                $"{mount.Source} is a template that uses the secret or config {name}, which the service does not have; "
-                + "add it to the service");
+                $"{mount.Source} is a template that uses the secret or config {placeholder.Argument}, which the "
+                + "service does not have; add it to the service");
 
     private string TextOf(Placeholder placeholder) => placeholder.Word == "env"
         ? replica.Spec.Container.Environment.GetValueOrDefault(placeholder.Argument, "")

@@ -2,16 +2,20 @@ using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Cli.Calls;
 
-/// <summary>Asks before a request for isolation is sent, because an earlier release would ignore it.</summary>
+/// <summary>Asks before a request for isolation or secrets is sent that an earlier release would ignore.</summary>
 internal static class IsolationSupport
 {
-    public static Task CheckServersAsync(
-        Session session, IEnumerable<ServiceSpec> services, CancellationToken cancellation) =>
-        services.SelectMany(IsolationLevels.KeysOf).FirstOrDefault() is { } key
-            ? CheckServersAsync(session, key, cancellation) : Task.CompletedTask;
+    public static async Task CheckServersAsync(Session session, StackSpec spec, CancellationToken cancellation)
+    {
+        if (spec.Services.SelectMany(IsolationLevels.KeysOf).FirstOrDefault() is { } key)
+            await CheckServersAsync(session, key, cancellation);
+        if (LevelRules.ListSecretKeys(spec).FirstOrDefault() is { } secretKey)
+            await CheckLevelAsync(session, FormatLevel.Seventh, secretKey, cancellation);
+    }
 
     public static Task CheckServersAsync(Session session, string feature, CancellationToken cancellation) =>
         CheckLevelAsync(session, FormatLevel.Fourth, feature, cancellation);

@@ -34,7 +34,7 @@ internal sealed class OfferedProject
     public async Task<ApplyStackResponse> ApplyAsync(
         Session session, ApplyStackRequest request, CancellationToken cancellation)
     {
-        await IsolationSupport.CheckServersAsync(session, request.Spec.Services, cancellation);
+        await IsolationSupport.CheckServersAsync(session, request.Spec, cancellation);
         request.Files = Offer;
         return await SendAsync(
             session, () => session.Api.ApplyStackAsync(request, cancellationToken: cancellation),

@@ -23,7 +23,7 @@ internal static class PlanCommand
             var files = PreviewFlags.Convert(
                 session, compose.Read(session, parse, preview, services.Named(parse)), preview, builds: null);
             var spec = files.Spec!;
-            await IsolationSupport.CheckServersAsync(session, spec.Services, cancellation);
+            await IsolationSupport.CheckServersAsync(session, spec, cancellation);
             var project = new OfferedProject(files);
             var request = new PlanStackRequest
             {

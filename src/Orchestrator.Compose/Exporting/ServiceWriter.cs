@@ -2,6 +2,7 @@ using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Templating;
 using static Orchestrator.Compose.Exporting.Nodes;
 
 namespace Orchestrator.Compose.Exporting;
@@ -52,6 +53,7 @@ internal static class ServiceWriter
         { "tty", container.Tty },
         { "stdin_open", container.StdinOpen },
         { "environment", Map(container.Environment) },
+        { SecretEnvironment.Key, Map(container.SecretEnvironment) },
     };
 
     private static YamlNode AutoUpdate(AutoUpdate update) => new Section

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Templating;
+
 namespace Orchestrator.Compose.Merging;
 
 /// <summary>The ways to merge the value of a key with the value that the same key has in an earlier compose
@@ -49,6 +51,8 @@ internal static class MergeRules
         ["build", "extra_hosts"] => MergeRule.Hosts,
         ["environment" or "labels" or "annotations" or "sysctls"] or ["deploy", "labels"] => MergeRule.Pairs,
         ["environment" or "labels" or "annotations" or "sysctls", _] or ["deploy", "labels", _] => MergeRule.Replace,
+        [SecretEnvironment.Key] => MergeRule.Pairs,
+        [SecretEnvironment.Key, _] => MergeRule.Replace,
         ["depends_on" or "networks"] => MergeRule.Named,
         ["env_file" or "label_file" or "dns" or "dns_search" or "dns_opt" or "tmpfs"] => MergeRule.List,
         ["extra_hosts"] => MergeRule.Hosts,

@@ -20,6 +20,7 @@ internal static class EnvironmentReader
     {
         foreach (var (key, value, at) in KeyValues.Read(field))
         {
+            service.VariableFields[key] = at;
             if (char.IsWhiteSpace(key[^1]))
                 at.RefuseKey($"got \"{key}\" as the name of a variable; remove the space before =");
             if ((value ?? at.Lookup(key)) is { } known)

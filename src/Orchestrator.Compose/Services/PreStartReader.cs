@@ -2,6 +2,7 @@ using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Compose.Services;
 
@@ -114,8 +115,9 @@ internal static class PreStartReader
             Environment = { owner.Environment }, Healthcheck = new Healthcheck { Test = { "NONE" } },
             Mounts = { owner.Mounts.Clone() }, Secrets = { owner.Secrets.Clone() }, ExtraHosts = { owner.ExtraHosts },
             Dns = { owner.Dns }, DnsSearch = { owner.DnsSearch }, DnsOptions = { owner.DnsOptions },
-            Isolation = owner.Isolation,
+            Isolation = owner.Isolation, SecretEnvironment = { owner.SecretEnvironment },
         };
+        SecretEnvironment.Override(container, hook.Environment.Keys);
         foreach (var (name, value) in hook.Environment)
             container.Environment[name] = value;
         // A new volume gets its first files from the service's image, and not from that of a step.

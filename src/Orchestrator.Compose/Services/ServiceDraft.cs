@@ -26,6 +26,9 @@ internal sealed class ServiceDraft(StackDraft stack, string name)
     /// <summary>The variables under <c>environment</c> that have no value in the file.</summary>
     public Dictionary<string, Field> UnsetVariables { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The places of all variables under <c>environment</c>.</summary>
+    public Dictionary<string, Field> VariableFields { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The labels from the files of <c>label_file</c>. The key <c>labels</c> overrides them.</summary>
     public Dictionary<string, string> FileLabels { get; } = new(StringComparer.Ordinal);
 

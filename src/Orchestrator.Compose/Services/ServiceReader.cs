@@ -15,6 +15,7 @@ internal static partial class ServiceReader
         { "entrypoint", (f, s) => s.Container.EntrypointSet = CommandReader.Read(f, s.Container.Entrypoint), true },
         { "environment", EnvironmentReader.Read },
         { "env_file", EnvironmentReader.ReadFiles },
+        { SecretEnvironment.Key, SecretEnvironmentReader.Read },
         { "working_dir", (f, s) => s.Container.WorkingDir = ReadAbsolutePath(f) },
         { "user", (f, s) => s.Container.User = f.Text("a user such as \"1000\", \"1000:1000\" or \"www-data\"") ?? "" },
         { "hostname", (f, s) => s.Container.Hostname = ReadHostname(f, isTemplate: true) },
@@ -122,6 +123,7 @@ internal static partial class ServiceReader
         if (draft.Spec.Networks.Count == 0 && draft.Spec.NetworkMode.Length == 0)
             draft.Spec.Networks.Add(new NetworkAttachment { Network = NetworkReader.Default });
         draft.Finish();
+        SecretEnvironmentReader.DropOverridden(draft);
         stack.AtLast(() => IsolationReader.Check(field, draft));
         if (draft.HasRestart)
             stack.WithRestart.Add(draft.Spec.Name);

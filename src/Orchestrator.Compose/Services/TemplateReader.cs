@@ -22,8 +22,11 @@ internal static class TemplateReader
     /// it is. It gets a warning only if it looks like a misspelt one of ours.</summary>
     public static string CheckVariable(Field field, string text, string name)
     {
+        var stays = $"{(name.Length > 0 ? $"{name}: " : "")}the value stays as it is written";
         if (SpecTemplates.ErrorOf(text) is { } error && Array.Exists(s_ours, text.Contains))
-            field.Warn($"{(name.Length > 0 ? $"{name}: " : "")}the value stays as it is written, because {error}");
+            field.Warn($"{stays}, because {error}");
+        if (SecretEnvironment.MentionsSecret(text))
+            field.Remark($"{stays}; to insert the secret, move the variable to `{SecretEnvironment.Key}`");
         return text;
     }
 }

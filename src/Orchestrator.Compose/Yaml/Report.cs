@@ -39,6 +39,15 @@ internal sealed record Report(string File)
     public void NoteMissing(Position at, string field, string name, bool isFile = false) =>
         Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}", isFile));
 
+    /// <summary>Takes back the warnings and notes about a value that the cluster does not use.</summary>
+    public void Withdraw(string field)
+    {
+        _warnings.RemoveAll(warning => warning.Field == field);
+        var unset = Notes.Unset.FindAll(each => each.Field == field).ConvertAll(each => each.Name);
+        Notes.Unset.RemoveAll(each => each.Field == field);
+        Notes.Missing.RemoveAll(input => unset.Contains(input.Name) && !Notes.Unset.Exists(u => u.Name == input.Name));
+    }
+
     /// <summary>
     /// Registers a compose file. Messages are sorted by file in the order of these calls. Messages about other files
     /// come last.

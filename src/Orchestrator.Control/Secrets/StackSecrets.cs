@@ -58,24 +58,6 @@ internal static class StackSecrets
         return contents;
     }
 
-    /// <summary>Returns the names of the secrets that a sealed spec makes empty.</summary>
-    /// <param name="contents">The result of <see cref="Seal"/>.</param>
-    public static List<string> FindEmptied(
-        StackSpec spec, IReadOnlyList<Secret> contents, ClusterState state, Func<DataKey> key)
-    {
-        byte[]? Open(string version) =>
-            (contents.FirstOrDefault(made => made.Version == version) ?? state.Secrets.GetValueOrDefault(version))
-                is { } stored ? key().Open(stored) : null;
-        return
-        [
-            .. from old in state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Secrets ?? []
-               join next in spec.Secrets on (old.Kind, old.Name) equals (next.Kind, next.Name)
-               where next is { Kind: SecretKind.Secret, ExternalName: "" } && next.Version != old.Version
-               where Open(next.Version) is [] or [(byte)'\n'] && Open(old.Version) is { Length: > 1 }
-               select next.Name,
-        ];
-    }
-
     private static void CheckStored(SecretSpec secret, ClusterState state)
     {
         if (!state.Secrets.ContainsKey(secret.Version))

@@ -9,6 +9,7 @@ using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Templating;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Stacks;
@@ -181,6 +182,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             spec.ImagePlatforms.Clear();
         }
         var level = spec.Container.Isolation.AtLeast(own.Container.Isolation);
+        SecretEnvironment.Override(spec.Container, own.Container.Environment.Keys);
         spec.Container.MergeFrom(own.Container);
         spec.Container.Isolation = level;
         (spec.Reservations ??= new()).MergeFrom(own.Reservations);

@@ -60,6 +60,8 @@ internal sealed class StackResolver(
         var contents = StackSecrets.Seal(
             spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
         RefuseAny(stored.KeepVersions(spec, state));
+        var secrets = new SecretContents(spec, contents, state, key);
+        RefuseAny(secrets.FindVariableErrors());
         // The defaults depend on the volumes of the images and on the chosen ports.
         if (RecommendedDefaults.AreChosen(state, spec))
             RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent));
@@ -89,7 +91,7 @@ internal sealed class StackResolver(
             Facts = new ChangeFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
-                EmptiedSecrets = StackSecrets.FindEmptied(spec, contents, state, key), Remarks = remarks,
+                EmptiedSecrets = secrets.FindEmptied(), Remarks = remarks,
             },
         };
     }

@@ -170,6 +170,8 @@ internal sealed record BundleConfig(
         };
         if (Users is not null)
             annotations[IsolationMarks.FirstId] = Users.Ids.First.ToString(CultureInfo.InvariantCulture);
+        if (Options.SecretVariables is { } variables)
+            annotations[SecretVariableFile.Annotation] = variables;
         if (Options.Init)
             annotations[RuntimeAnnotations.Init] = "true";
         if (Options.Checkpoint is { } checkpoint)

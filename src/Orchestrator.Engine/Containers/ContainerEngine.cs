@@ -203,6 +203,8 @@ public sealed class ContainerEngine : IDisposable
                 await _keeper.AwaitVersionAsync(KeeperProtocol.RestoreVersion);
             if (container.Record.Isolation != IsolationLevel.None)
                 await _keeper.AwaitVersionAsync(KeeperProtocol.IsolationVersion);
+            if (container.Record.HasSecretVariables)
+                await _keeper.AwaitVersionAsync(KeeperProtocol.SecretVariablesVersion);
             BecomeRunning(container, await _keeper.StartAsync(new StartRequest(
                 container.Id, container.Directory, container.LogPath, LogBytesMax(container), LogFilesMax(container), (InputMode)container.Record.Input)
             {

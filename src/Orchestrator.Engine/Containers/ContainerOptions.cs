@@ -22,6 +22,10 @@ public sealed record ContainerOptions
     /// <summary>Environment variables. They replace variables of the image with the same name.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The path of a <see cref="Keeping.SecretVariableFile"/>, or null. Its variables replace all others of
+    /// their names, and it must exist for as long as the container may run.</summary>
+    public string? SecretVariables { get; init; }
+
     /// <summary>The user of the container's process, as "uid", "uid:gid", "name" or "name:group".</summary>
     public string User { get; init; } = "";
     public string WorkingDirectory { get; init; } = "";

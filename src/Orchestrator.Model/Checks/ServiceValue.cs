@@ -1,3 +1,5 @@
+using Orchestrator.Model.Templating;
+
 namespace Orchestrator.Model.Checks;
 
 /// <summary>A text in the spec of a service that compose files often take from variables.</summary>
@@ -10,6 +12,7 @@ internal sealed record ServiceValue(string Key, string Name, string Text)
     public static IEnumerable<ServiceValue> Of(ServiceSpec? spec) => spec?.Container is not { } container ? [] :
     [
         .. container.Environment.Select(pair => new ServiceValue("environment", pair.Key, pair.Value)),
+        .. container.SecretEnvironment.Select(pair => new ServiceValue(SecretEnvironment.Key, pair.Key, pair.Value)),
         .. container.Labels.Select(pair => new ServiceValue("labels", pair.Key, pair.Value)),
         .. spec.Labels.Select(pair => new ServiceValue("deploy.labels", pair.Key, pair.Value)),
         Words("command", container.Command), Words("entrypoint", container.Entrypoint),

@@ -69,6 +69,7 @@ public sealed partial record Members(IReadOnlyList<ServiceSpec> Services)
             .Select(name => name.Split('.')[0]).Where(name => name.Length > 0);
 
     private static HashSet<string> WordsOf(ServiceSpec spec) => spec.Container.Environment.Values
+        .Concat(spec.Container.SecretEnvironment.Values)
         .Concat(spec.Container.Entrypoint).Concat(spec.Container.Command).SelectMany(text => Separators().Split(text))
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Previews;
 
@@ -18,7 +19,7 @@ public sealed partial class OutsideAddresses(StackSpec stack)
 
     public IEnumerable<(ServiceSpec Service, string Name, string Value)> Find() =>
         from service in stack.Services
-        from variable in service.Container.Environment
+        from variable in SecretEnvironment.ListAll(service.Container)
         where HostsIn(variable.Key, variable.Value).Any(host => IsOutside(service, host))
         select (service, variable.Key, variable.Value);
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Previews;
 
@@ -48,6 +49,7 @@ internal sealed class PreviewTexts(IReadOnlySet<string> production, IReadOnlyDic
     private void Rewrite(string place, ContainerSpec container)
     {
         Replace($"{place} environment", container.Environment);
+        Replace($"{place} {SecretEnvironment.Key}", container.SecretEnvironment);
         Replace($"{place} entrypoint", container.Entrypoint);
         Replace($"{place} command", container.Command);
         Replace($"{place} healthcheck.test", container.Healthcheck?.Test ?? []);

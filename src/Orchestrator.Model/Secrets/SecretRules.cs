@@ -65,6 +65,8 @@ public static class SecretRules
     internal static IEnumerable<string> Errors(StackSpec stack, ServiceSpec service)
     {
         var container = service.Container ?? new();
+        foreach (var error in SecretEnvironment.Errors(container))
+            yield return error;
         foreach (var mount in container.Secrets)
         {
             var name = $"{Name(mount.Kind)} {mount.Source}";

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Stacks;
 
@@ -45,6 +46,7 @@ internal static class HiddenFields
         [
             .. Named("deploy.labels", spec.Labels), .. Named("labels", container.Labels), .. Named("annotations", container.Annotations),
             .. Named("environment", container.Environment),
+            .. Named(SecretEnvironment.Key, container.SecretEnvironment),
             .. Words("entrypoint", container.EntrypointSet, container.Entrypoint), .. Words("command", container.CommandSet, container.Command),
             .. Words("healthcheck.test", false, container.Healthcheck?.Test ?? []),
             .. Probe("startup", container.Probes?.Startup), .. Probe("readiness", container.Probes?.Readiness), .. Probe("liveness", container.Probes?.Liveness),

@@ -35,7 +35,17 @@ public sealed class FileTemplate
     public static bool IsNamed(SecretMount mount, string name) => mount.Source == name || mount.Target == name
         || mount.Target == (mount.Kind == SecretKind.Secret ? $"/run/secrets/{name}" : $"/{name}");
 
+    /// <summary>Returns the file that a placeholder for a secret or config inserts, or null.</summary>
+    public static SecretMount? FindMount(ContainerSpec container, Placeholder placeholder) => container.Secrets
+        .Where(mount => placeholder.Word == (mount.Kind == SecretKind.Config ? "config" : "secret"))
+        .Where(mount => IsNamed(mount, placeholder.Argument)).MinBy(mount => mount.Source != placeholder.Argument);
+
     /// <param name="value">Returns the value of a placeholder.</param>
     public byte[] Render(Func<Placeholder, byte[]> value) =>
-        Encoding.Latin1.GetBytes(_text.Render(p => Encoding.Latin1.GetString(value(p))));
+        Encoding.Latin1.GetBytes(_text.Render(
+            p => p.IsForUrl ? string.Concat(value(p).Select(Escape)) : Encoding.Latin1.GetString(value(p))));
+
+    // Go's filter writes a plus for a space, which the password of a URL would keep as a plus.
+    private static string Escape(byte value) =>
+        char.IsAsciiLetterOrDigit((char)value) || "-._~"u8.Contains(value) ? $"{(char)value}" : $"%{value:X2}";
 }

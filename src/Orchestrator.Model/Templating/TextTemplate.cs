@@ -117,13 +117,17 @@ public sealed partial class TextTemplate
         if (s_fields.Contains(text))
             return new Placeholder(text, "");
         var match = Call().Match(text);
-        return match.Success ? new Placeholder(match.Groups["word"].Value, match.Groups["argument"].Value) : null;
+        if (!match.Success)
+            return null;
+        var call = new Placeholder(match.Groups["word"].Value, match.Groups["argument"].Value);
+        return !match.Groups["filter"].Success ? call : call.IsOfFile ? call with { IsForUrl = true } : null;
     }
 
     private static string Shown(string text) => text.Length <= ShownMost ? text : text[..ShownMost] + "...";
 
     [GeneratedRegex(
-        """^(?<word>env|secret|config|index\s+\.Service\.Labels)\s*(?:"(?<argument>[^"\\]+)"|`(?<argument>[^`]+)`)\z""",
+        """^(?<word>env|secret|config|index\s+\.Service\.Labels)\s*(?:"(?<argument>[^"\\]+)"|`(?<argument>[^`]+)`)"""
+        + @"(?<filter>\s*\|\s*urlquery)?\z",
         RegexOptions.CultureInvariant)]
     private static partial Regex Call();
 
@@ -137,6 +141,9 @@ public sealed partial class TextTemplate
 /// have.</param>
 public readonly record struct Placeholder(string Word, string Argument)
 {
+    /// <summary>True if the filter <c>urlquery</c> follows.</summary>
+    public bool IsForUrl { get; init; }
+
     internal bool IsOfFile => Word is "env" or "secret" or "config";
 }
 

@@ -41,7 +41,8 @@ public static class SpecValues
     {
         Stack stack => [stack.DockerSpecs],
         ServiceSpec service => [service.Labels],
-        ContainerSpec container => [container.Environment, container.Labels, container.Annotations],
+        ContainerSpec container =>
+            [container.Environment, container.SecretEnvironment, container.Labels, container.Annotations],
         Hook hook => [hook.Environment],
         MountSpec mount => [mount.DriverOptions],
         VolumeSpec volume => [volume.DriverOptions, volume.Labels],

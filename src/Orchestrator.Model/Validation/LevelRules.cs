@@ -57,7 +57,15 @@ public static class LevelRules
     private static IEnumerable<string> SeventhParts(StackSpec spec) => spec.Services
         .Where(service => service.Update?.ParallelismPercent > 0 || service.Rollback?.ParallelismPercent > 0)
         .Select(service => $"service {service.Name}: a percentage as parallelism")
-        .Concat(spec.Defaults == DefaultKeys.Recommended ? [DefaultKeys.Key] : []);
+        .Concat(spec.Defaults == DefaultKeys.Recommended ? [DefaultKeys.Key] : []).Concat(ListSecretKeys(spec));
+
+    /// <summary>Lists the keys that a server of an earlier release would ignore, so that a password would be empty.
+    /// </summary>
+    public static IEnumerable<string> ListSecretKeys(StackSpec spec) =>
+    [
+        .. spec.Services.Where(service => service.Container?.SecretEnvironment.Count > 0)
+            .Select(service => $"service {service.Name}: {SecretEnvironment.Key}"),
+    ];
 
     private static bool RunsAgain(ServiceSpec service) => service.Rollback?.RunsAgain == true;
 

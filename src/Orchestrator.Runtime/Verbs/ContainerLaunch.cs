@@ -110,7 +110,7 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
         facts = facts with { MappedRoot = overlay.Open(config, facts) };
         using var sandbox = SandboxConfig.IsAskedFor(config) ? new SandboxStart() : null;
         if (sandbox is not null)
-            (config, facts) = sandbox.Prepare(config, facts, container.SandboxPath);
+            (config, facts) = sandbox.Prepare(config, facts, ChooseSandboxPath());
         using var trees = MappedTrees.Open(config, facts);
         facts = facts with { MappedTrees = trees.Numbers };
         var plan = ContainerPlan.Compile(config, facts);
@@ -202,6 +202,9 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
             throw;
         }
     }
+
+    private string ChooseSandboxPath() =>
+        (_kept is null ? null : SecretVariables.ClearSandboxPath(config)) ?? container.SandboxPath;
 
     private ChildProcess Restore(LaunchFacts facts)
     {

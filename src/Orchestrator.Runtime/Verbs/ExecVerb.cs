@@ -35,7 +35,7 @@ internal static class ExecVerb
         var record = container.RequireRecord();
         using var target = LaunchPipes.MoveUp(container.RequireProcess(record, "exec in"));
         CheckPaused(container, record, arguments);
-        var config = container.Config;
+        var config = record.Kept is null ? container.Config : SecretVariables.AddTo(container.Config);
         var process = ExecProcess.From(config, arguments);
         var detaches = arguments.Has("--detach", "-d");
         ConsoleSocket.Check(arguments, process.Terminal, detaches);

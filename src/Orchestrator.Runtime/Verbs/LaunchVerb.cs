@@ -56,7 +56,7 @@ internal static class LaunchVerb
     private static void Start(string root, string program, StartRequest request, byte[] buffer)
     {
         var container = new Container(root, request.Id);
-        var config = Container.ReadConfig(request.Bundle);
+        var config = SecretVariables.AddTo(Container.ReadConfig(request.Bundle));
         var hasInput = request.Input != InputMode.None;
         var launch = new ContainerLaunch(container, request.Bundle, config, program);
         using var child = launch.StartKept(KeptRecord.Of(request), hasInput, out var streams);
