@@ -16,10 +16,13 @@ internal static class SecretCommands
     public static Command Create(Shell shell, SecretKind kind)
     {
         var word = kind.ToString().ToLowerInvariant();
-        return new Command(word, $"List, make and remove {word}s of the cluster; those of a stack are in its compose file")
+        var command = new Command(word, $"List, make and remove {word}s of the cluster; those of a stack are in its compose file")
         {
             List(shell, kind, word), Make(shell, kind, word), Inspect(shell, kind), Remove(shell, kind, word),
         };
+        if (kind == SecretKind.Secret)
+            command.Add(RotateSecretCommand.Create(shell));
+        return command;
     }
 
     private static Command List(Shell shell, SecretKind kind, string word)
@@ -95,6 +98,7 @@ internal static class SecretCommands
     private static Command Remove(Shell shell, SecretKind kind, string word)
     {
         var names = Names();
+        names.Description = kind == SecretKind.Secret ? "NAME, or STACK/NAME for a generated one" : null;
         var command = new Command("rm", $"Remove {word}s that no service uses") { names };
         var list = DryRunOption.ForEach(names, (dryRun, _, name) => dryRun.RemoveAsync(
             word, name, api => api.RemoveSecretAsync, new RemoveSecretRequest { Kind = kind, Name = name }));

@@ -1,6 +1,7 @@
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using static Orchestrator.Compose.Exporting.Nodes;
@@ -98,7 +99,8 @@ internal static class StackWriter
     {
         { "external", secret.ExternalName.Length > 0 },
         { "name", If(secret.ExternalName != secret.Name, secret.ExternalName) },
-        { StoredParts.Key, secret.ExternalName.Length == 0 || secret.Version.Length > 0 },
+        { StoredParts.Key, !secret.Generate && (secret.ExternalName.Length == 0 || secret.Version.Length > 0) },
+        { LastingSecrets.Key, secret.Generate },
         { "template_driver", If(secret.Template, "golang") },
         { "labels", Map(secret.Labels) },
     }.Node;

@@ -182,6 +182,9 @@ internal static class BuildReader
         else if (secret.ExternalName.Length > 0)
             item.Refuse($"the secret \"{name}\" is external, and only containers of the cluster can read it; give it a "
                 + $"file or environment");
+        else if (secret.Generate)
+            item.Refuse($"the cluster generates the secret \"{name}\", and only its containers can read it; give the "
+                + "build another secret");
         else
             draft.Build.Secrets[id] = secret.Content;
     }

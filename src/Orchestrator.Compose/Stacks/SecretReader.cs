@@ -21,6 +21,7 @@ internal static class SecretReader
     {
         Common,
         { "content", RefuseContent },
+        { LastingSecrets.Key, (f, d) => d.Spec.Generate = f.Flag() ?? false },
     };
 
     private static readonly Keys<Draft> s_configKeys = new("a config")
@@ -34,14 +35,14 @@ internal static class SecretReader
     {
         ["name"] = (f, d) => d.Name = f,
         ["external"] = ReadExternal,
-        ["file"] = (f, d) => d.SetContent(f, ReadFile(f, d)),
-        ["environment"] = (f, d) => d.SetContent(f, ReadVariable(f)),
+        ["file"] = (f, d) => d.AddSource(f, () => d.Spec.Generate ? null : ReadFile(f, d)),
+        ["environment"] = (f, d) => d.AddSource(f, () => ReadVariable(f, isNeeded: !d.Spec.Generate)),
         ["x-orc-keep"] = (f, d) => d.Keeps = f.Flag() ?? false,
         ["labels"] = (f, d) => KeyValues.ReadLabels(f, d.Spec.Labels),
         ["template_driver"] = (f, d) => d.Spec.Template = f.OneOf("golang") is not null,
     };
 
-    public static IEnumerable<string> Keys => s_configKeys;
+    public static IEnumerable<string> Keys => s_configKeys.Union(s_secretKeys);
 
     public static void Read(Field all, StackDraft stack, SecretKind kind)
     {
@@ -51,6 +52,7 @@ internal static class SecretReader
                 field.RefuseKey($"\"{field.Key}\" cannot be the name of a {SecretRules.Name(kind)}; expected {SecretRules.NameAccepted}");
             var draft = new Draft(stack, new SecretSpec { Name = field.Key, Kind = kind });
             (kind == SecretKind.Config ? s_configKeys : s_secretKeys).Read(field, draft);
+            draft.ReadSources();
             if (draft is { Keeps: true, External: false })
                 draft.Sources.Add(StoredParts.Key);
             Finish(field, draft);
@@ -79,7 +81,9 @@ internal static class SecretReader
         var accepted = spec.Kind == SecretKind.Config ? "file, environment, content or external: true" : "file, environment or external: true";
         if (draft.External && (sources.Count > 0 || spec.Labels.Count > 0 || spec.Template))
             field.RefuseKey("is external, so it exists outside of this stack; keep only `external` and `name`");
-        else if (!draft.External && sources.Count != 1)
+        else if (spec.Generate && (draft.External || spec.Template))
+            field.RefuseKey($"has {LastingSecrets.Key}, so it can be neither external nor a template");
+        else if (!draft.External && sources.Count != 1 && !(spec.Generate && sources.Count == 0))
             field.RefuseKey(sources.Count == 0
                 ? $"does not say where its content comes from; add one of {accepted}"
                 : $"has more than one source of its content ({string.Join(" and ", sources)}); keep one of them");
@@ -139,12 +143,14 @@ internal static class SecretReader
         return value;
     }
 
-    private static ByteString? ReadVariable(Field field)
+    private static ByteString? ReadVariable(Field field, bool isNeeded)
     {
         if (field.Text("the name of a variable") is not { } name)
             return null;
         if (field.Lookup(name) is { } value)
             return ByteString.CopyFromUtf8(value);
+        if (!isNeeded)
+            return null;
         field.Report.NoteMissing(field.Node.At, field.Path, name);
         field.Refuse($"the variable {name} is not set");
         return null;
@@ -152,6 +158,8 @@ internal static class SecretReader
 
     private sealed class Draft(StackDraft stack, SecretSpec spec)
     {
+        private readonly List<Action> _reads = [];
+
         public StackDraft Stack => stack;
 
         public SecretSpec Spec => spec;
@@ -176,5 +184,10 @@ internal static class SecretReader
             Sources.Add(field.Key);
             spec.Content = content ?? ByteString.Empty;
         }
+
+        /// <summary>Delays the read, because a later key can make the source needless.</summary>
+        public void AddSource(Field field, Func<ByteString?> read) => _reads.Add(() => SetContent(field, read()));
+
+        public void ReadSources() => _reads.ForEach(read => read());
     }
 }

@@ -66,9 +66,10 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
 
     public void FillSecrets(StackSpec spec, Func<SecretSpec, bool> isKept, Func<DataKey> key)
     {
-        var secrets = new PreviewSecrets(state, stack, IsTrusted, key) { HasData = _data.Volumes.Count > 0 };
+        var secrets = new PreviewSecrets(state, stack, IsTrusted, key) { Copies = [.. _data.Volumes] };
         _warnings.AddRange(secrets.Fill(spec, isKept));
         _shared = secrets.Shared;
+        _data.DataSecrets.Add(secrets.OfData);
     }
 
     /// <summary>Returns what the preview gets from its parent. The secrets must have their versions.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Policies;
@@ -23,8 +24,14 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
     private readonly string _parent = PreviewNames.RootOf(stack);
     private readonly List<string> _shared = [];
 
-    /// <summary>True if the preview has or gets a copy of its parent's data.</summary>
-    public bool HasData { get; init; }
+    /// <summary>The volumes that the preview has or gets as copies of its parent's.</summary>
+    public IReadOnlyList<PreviewVolume> Copies { get; init; } = [];
+
+    /// <summary>The names in <see cref="Shared"/> that open the copied data, and so need no permit of their own.
+    /// </summary>
+    public List<string> OfData { get; } = [];
+
+    private bool HasData => Copies.Count > 0;
 
     /// <summary>The names of the secrets to which <see cref="Fill"/> has given the parent's content.</summary>
     public IReadOnlyList<string> Shared => _shared;
@@ -48,6 +55,8 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
         foreach (var secret in spec.Secrets.Where(s => s.Kind == SecretKind.Secret && !isKept(s)).ToList())
             if (secret.Name == PreviewRoutes.Secret)
                 Set(secret, Open(Find(stack, secret.Name)) ?? CreateUsers());
+            else if (secret.Generate)
+                FillGenerated(spec, secret);
             else if (KeepsRandom(spec, secret))
                 Replace(spec, secret);
             else if (PreviewRules.IsMounted(spec, secret) && !TryShare(secret) && IsOfProduction(secret))
@@ -80,8 +89,27 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
             yield return new Need("", "secret", external.ExternalName);
     }
 
-    private bool IsShared(string name) =>
-        isTrusted && NeedsToShare(name).All(need => Permits.Allow(state.Accounts.PolicyOf(_parent).Permits, need));
+    private bool IsShared(string name) => isTrusted && (OfData.Contains(name)
+        || NeedsToShare(name).All(need => Permits.Allow(state.Accounts.PolicyOf(_parent).Permits, need)));
+
+    private void FillGenerated(StackSpec spec, SecretSpec secret)
+    {
+        if (OpensCopy(secret.Name))
+            OfData.Add(secret.Name);
+        if (!KeepsRandom(spec, secret) && TryShare(secret))
+            return;
+        var known = Find(stack, secret.Name) is { } own && !IsFromParent(own) ? Open(own) : null;
+        Set(secret, known ?? GeneratedSecrets.CreateValue().ToByteArray());
+        secret.Labels[RandomLabel] = "true";
+    }
+
+    private bool IsFromParent(SecretSpec own) =>
+        state.Stacks[stack].PreviewData?.SharedSecrets.ContainsKey(own.Version) == true;
+
+    // Only the parent's spec decides, because a preview could give any secret to its database.
+    private bool OpensCopy(string name) => Find(_parent, name) is { Generate: true } && Copies
+        .Select(copy => state.Services.GetValueOrDefault(copy.SourceServiceId)).OfType<Service>()
+        .Any(owner => owner.Spec.Container.Secrets.Any(used => (used.Kind, used.Source) == (SecretKind.Secret, name)));
 
     // A database that has begun empty knows only the random password, also after the parent's has been shared.
     private bool KeepsRandom(StackSpec spec, SecretSpec secret) => !HasData && IsShared(secret.Name)

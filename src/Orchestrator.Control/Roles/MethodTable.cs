@@ -59,6 +59,8 @@ internal static class MethodTable
             $"remove {PartRemoval.Describe(r)} from stack {r.Stack}"),
         OnStack<ComposeProject>("Api/ApplyCompose", Deploy, (r, _) => r.Stack, r => $"apply stack {r.Stack}"),
         OnStack<UploadFilesRequest>("ProjectUploads/Upload", Deploy, (r, _) => r.Stack, r => $"upload {r.Path}"),
+        OnStack<RotateSecretRequest>(
+            "Api/RotateSecret", Deploy, (r, _) => r.Stack, r => $"rotate secret {r.Stack}/{r.Name}"),
         OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}"),
         OnStack<RemoveStackRequest>("Api/RemoveStack", Deploy, (r, _) => r.Name, r => $"remove stack {r.Name}"),
         // The new name decides who has the data, and which demands hold.

@@ -20,8 +20,9 @@ internal sealed class SecretCalls(
         var isNamed = request.Name.Length > 0;
         bool IsMeant(Secret secret) => isNamed
             ? NameOf(secret) == request.Name
-                && (secret.Newest || (secret.Stack.Length > 0 && listed.Contains(secret.Version)))
-            : secret.Newest || listed.Contains(secret.Version) || SecretUsers.OfVersion(state, secret).Any();
+                && (secret.Newest || secret.Lasting || (secret.Stack.Length > 0 && listed.Contains(secret.Version)))
+            : secret.Newest || secret.Lasting || listed.Contains(secret.Version)
+                || SecretUsers.OfVersion(state, secret).Any();
         var found = state.Secrets.Values.Where(secret => secret.Kind == request.Kind && IsMeant(secret))
             .OrderBy(s => s.Stack, StringComparer.Ordinal).ThenBy(s => s.Name, StringComparer.Ordinal).ToList();
         return isNamed && found.Count == 0
@@ -78,6 +79,13 @@ internal sealed class SecretCalls(
         RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
     {
         CheckOwner(request.Kind, request.Name, caller);
+        if (request.Kind == SecretKind.Secret && request.Name.Split('/') is [[_, ..] stack, var own]
+            && store.State.FormatLevel >= FormatLevel.Seventh)
+        {
+            var remove = new RemoveSecret { Stack = stack, Name = own };
+            await ProposeAsync(new Operation { RemoveSecret = remove }, caller, cancellation);
+            return new RemoveSecretResponse();
+        }
         ChannelSecrets.RefuseRemoval(store.State, request);
         var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(store.State, request.Name) : [];
         foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))

@@ -10,6 +10,8 @@ namespace Orchestrator.Control.Secrets;
 internal sealed class SecretContents(
     StackSpec spec, IReadOnlyList<Secret> sealedNow, ClusterState state, Func<DataKey> key)
 {
+    public static bool IsBlank(ReadOnlySpan<byte> content) => content.TrimEnd("\r\n"u8).IsEmpty;
+
     /// <summary>Returns an error for each variable that no program could get.</summary>
     public List<string> FindVariableErrors() =>
     [

@@ -44,7 +44,8 @@ internal static class StackSecrets
                 var made = key().Seal(secret.Kind, spec.Name, secret.Name, secret.Content.Span, secret.Template);
                 made = FindEqual(made, secret.Content, state, key()) ?? made;
                 secret.Version = made.Version;
-                if ((isPart || used.Contains((secret.Kind, secret.Name))) && !state.Secrets.ContainsKey(made.Version))
+                var isNeeded = isPart || secret.Generate || used.Contains((secret.Kind, secret.Name));
+                if (isNeeded && !state.Secrets.ContainsKey(made.Version))
                     contents.Add(made);
             }
             secret.Content = ByteString.Empty;

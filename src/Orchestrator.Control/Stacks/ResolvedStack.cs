@@ -23,6 +23,9 @@ internal sealed record ResolvedStack(
 
     public bool Reverts => Return is not null;
 
+    /// <summary>The generated secret whose value the user replaces, or an empty text.</summary>
+    public string RotatedSecret { get; init; } = "";
+
     /// <summary>For a rollback: the commit of the apply to which the stack returns.</summary>
     public GitOrigin? EarlierOrigin { get; init; }
 

@@ -267,7 +267,7 @@ internal sealed class StackCalls(
             DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
             Preview = stack.Preview, PreviewData = stack.PreviewData, Project = stack.Project,
             TextVersion = stack.TextVersion, HomePermits = { stack.HomePermits }, Holders = stack.Holders,
-            Unstarted = { stack.Scope?.Unstarted ?? [] },
+            Unstarted = { stack.Scope?.Unstarted ?? [] }, RotatedSecret = stack.RotatedSecret,
         };
         if (stack.State.FormatLevel >= FormatLevel.Fourth)
             (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);

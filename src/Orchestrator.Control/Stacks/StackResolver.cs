@@ -42,7 +42,8 @@ internal sealed class StackResolver(
         offer = hints.KeepsStored && offer is { Paths.Count: 0 } ? null : offer;
         offer = preview is null ? offer : PreviewMounts.Reduce(offer);
         var rewritten = preview?.Rewrite(sent, hints.Built, isPart, offer);
-        var spec = Accept(rewritten ?? sent, offer, hints, stored, caller, preview);
+        var generated = new GeneratedSecrets(store.State, sent.Name, key);
+        var spec = Accept(rewritten ?? sent, offer, hints, stored, caller, preview, generated);
         List<ChangeFinding> remarks = [];
         void Remark(FindingKind kind, IEnumerable<string> texts) =>
             remarks.AddRange(ChangeFinding.NotesOf(kind, texts));
@@ -59,6 +60,8 @@ internal sealed class StackResolver(
         StoredOrder.Keep(state, spec);
         var contents = StackSecrets.Seal(
             spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
+        generated.Mark(contents);
+        Remark(FindingKind.GeneratedSecret, generated.Notes);
         RefuseAny(stored.KeepVersions(spec, state));
         var secrets = new SecretContents(spec, contents, state, key);
         RefuseAny(secrets.FindVariableErrors());
@@ -101,7 +104,7 @@ internal sealed class StackResolver(
     public static void Validate(StackSpec spec, ClusterState state, params Secret[] contents) =>
         Validate(new PutStack { Spec = spec, Secrets = { contents } }, state);
 
-    private static void Validate(PutStack put, ClusterState state)
+    public static void Validate(PutStack put, ClusterState state)
     {
         if (StackValidation.Validate(put, state) is not { Count: > 0 } errors)
             return;
@@ -146,7 +149,7 @@ internal sealed class StackResolver(
 
     private StackSpec Accept(
         StackSpec sent, ProjectOffer? offer, ImageHints hints, StoredParts stored, Caller caller,
-        PreviewRequest? preview)
+        PreviewRequest? preview, GeneratedSecrets generated)
     {
         var confinement = Confine(caller, store.State, sent, hints);
         var spec = confinement.Copy(sent, StackSpec.Parser);
@@ -161,7 +164,10 @@ internal sealed class StackResolver(
         if (spec.Services.Count <= SpecRules.ServicesMax)
         {
             RefuseAny(stored.Prepare(spec, offer));
-            preview?.FillSecrets(spec, stored.Keeps, key);
+            if (preview is null)
+                generated.Fill(spec, stored.Keeps);
+            else
+                preview.FillSecrets(spec, stored.Keeps, key);
             // These errors come first, because no permit would help.
             RefuseAny(preview is null ? [] : PreviewRules.Errors(PreviewMounts.WithoutOffered(spec, offer)));
             confinement.CheckEarly(spec, offer);

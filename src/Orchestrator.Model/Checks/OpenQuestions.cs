@@ -37,6 +37,7 @@ public static class OpenQuestions
             ?? MountQuestions.Find(state, service, question, nowMs)
             ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
+            ?? PasswordChecks.FindOpen(stack.Name, question, nowMs)
         where shown is not null
         select new Finding(shown) { Subject = question.Kind, Stack = stack.Name, About = question.Subject };
 

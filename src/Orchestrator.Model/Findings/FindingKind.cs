@@ -68,6 +68,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind MovedLabel = Note(
         "moved-label", "After `orc migrate`, a placeholder for one of Docker's stack labels is empty.");
 
+    public static readonly FindingKind GeneratedSecret = Note(
+        "generated-secret", "A secret with `x-orc-generate` takes or ignores the value of its variable.");
+
     public static readonly FindingKind AnonymousVolume = Question(
         "anonymous-volume", RiskKind.OtherData,
         "A drain, a constraint or a move lets a replica start away from its anonymous volume.");
@@ -78,6 +81,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind UnsetVariable = Question(
         "unset-variable", RiskKind.UnsetVariable, "A value becomes empty, because its variable is no longer set.");
+
+    public static readonly FindingKind OtherPassword = Question(
+        "other-password", RiskKind.OtherPassword,
+        "A generated secret gets another value, or a database with data gets a new generated secret.");
 
     public static readonly FindingKind DeletedFiles = Question(
         "deleted-files", RiskKind.DeletedFiles,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Planning;
@@ -35,6 +36,7 @@ public sealed class RestorePlanText(RestorePlan plan)
             result.Problems.Add($"no volume of stack {plan.Request.Stack} is replaced, because all of them change "
                 + "together; `orc volume backup restore` restores a single one");
         result.Warnings.Add(ListProblems(mayFail: true).Concat(ListGaps()).Concat(ListEarlier()));
+        result.Warnings.Add(ListLaterSecrets());
         return result;
     }
 
@@ -91,6 +93,13 @@ public sealed class RestorePlanText(RestorePlan plan)
         return plan.Volumes.Where(volume => volume.Earlier is not null).Select(volume => (volume.Data, volume.Earlier!))
             .Concat(ofKept).Select(each => DescribeEarlier(each.Item1, each.Item2));
     }
+
+    private IEnumerable<string> ListLaterSecrets() =>
+        from volumes in plan.Volumes.Where(volume => volume.Backup is not null).GroupBy(volume => volume.Data.Stack)
+        from secret in LastingSecrets.Of(plan.State.Secrets.Values, volumes.Key)
+        where volumes.Any(volume => volume.Backup!.AtMs < secret.CreatedMs)
+        select $"secret {secret.Name} of stack {secret.Stack} is newer than the backup, so a database may have another "
+            + $"password; `orc stack rollback {secret.Stack} --to NUMBER` brings back the value of an earlier apply";
 
     private static string DescribeEarlier(DataCopy data, FoundBackup backup) =>
         $"volume {data.Name} was made anew at {TimeOf(data.Copy.CreatedMs)}, and its former data is in the backups of "

@@ -44,6 +44,7 @@ internal static class PreviewDataChanges
         foreach (var (version, name) in (known?.SharedSecrets ?? []).Concat(put.PreviewData?.SharedSecrets ?? []))
             if (draft.Secrets.Find(version) is not null)
                 next.SharedSecrets[version] = name;
+        next.DataSecrets.Add([.. (put.PreviewData?.DataSecrets ?? []).Except(next.DataSecrets)]);
         if (draft.Level >= FormatLevel.Fifth)
         {
             next = WithPorts(draft, put.Spec.Name, next);

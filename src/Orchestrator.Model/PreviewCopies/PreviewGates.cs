@@ -56,7 +56,7 @@ public static class PreviewGates
         if (data.Volumes.Count > 0 && !(isTrusted && DataPermits.Allow(accounts, stack.Name, DataPermits.Data)))
             return DescribeWithdrawal(stack.Name);
         return SecretUsers.VersionsIn(spec).Where(data.SharedSecrets.ContainsKey)
-            .Select(version => data.SharedSecrets[version])
+            .Select(version => data.SharedSecrets[version]).Except(data.DataSecrets)
             .Where(name => !(isTrusted && DataPermits.Share(accounts, stack.Name, name)))
             .Select(name => $"secret {name} of the parent is no longer shared; apply again to give the preview its own")
             .FirstOrDefault();

@@ -25,7 +25,7 @@ internal static class SecretChanges
                 if (secret.Version.Length > 0 && draft.Secrets.Find(secret.Version) is null)
                     return Refuse.Conflict($"service {service.Name}: secret {secret.Name} was removed; apply again");
         }
-        return null;
+        return LastingSecrets.Put(draft, put);
     }
 
     public static Refusal? Put(Draft draft, PutSecret put)
@@ -47,6 +47,8 @@ internal static class SecretChanges
 
     public static Refusal? Remove(Draft draft, RemoveSecret remove)
     {
+        if (remove.Stack.Length > 0)
+            return LastingSecrets.Remove(draft, remove.Stack, remove.Name);
         var name = $"{SecretRules.Name(remove.Kind)} {remove.Name}";
         if (Newest(draft, remove.Kind, remove.Name) is not { } known)
             return Refuse.NotFound($"{name}: there is none of this name that belongs to the cluster; those of a stack go with it");

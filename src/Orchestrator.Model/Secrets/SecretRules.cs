@@ -57,6 +57,9 @@ public static class SecretRules
                 yield return $"{Name(secret.Kind)} '{secret.Name}': a name must be {NameAccepted}";
             else if (ContentError(secret.Kind, secret.Content.Span, secret.Template) is { } error)
                 yield return $"{Name(secret.Kind)} {secret.Name}: {error}";
+            else if (secret.Generate && secret is not { Kind: SecretKind.Secret, ExternalName: "", Template: false })
+                yield return $"{Name(secret.Kind)} {secret.Name}: {LastingSecrets.Key} needs a secret of the stack "
+                    + "that is no template";
         }
         foreach (var twice in stack.Secrets.CountBy(s => (s.Kind, s.Name)).Where(c => c.Value > 1))
             yield return $"{Name(twice.Key.Kind)} {twice.Key.Name}: there are {twice.Value} of this name; each needs its own";

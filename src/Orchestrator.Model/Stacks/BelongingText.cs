@@ -39,6 +39,7 @@ public static class BelongingText
         BelongingKind.Network => "networks",
         BelongingKind.Source => "Git sources",
         BelongingKind.Volume => "volumes",
+        BelongingKind.Secret => "generated secrets",
         BelongingKind.Schedule => "backup schedules",
         BelongingKind.User => "roles of users",
         BelongingKind.Group => "roles of groups",

@@ -1,5 +1,6 @@
 using Google.Protobuf.Collections;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -22,6 +23,8 @@ public static class NameEnd
         var own = new StackBelongings(before, name);
         WithdrawRoles(draft, own);
         WithdrawPermits(draft, own, name);
+        foreach (var secret in own.Secrets)
+            LastingSecrets.Release(draft, secret);
         draft.Alerts = new AlertBook
         {
             Alerts = { draft.Alerts.Alerts.Where(alert => !own.IsOwn(alert.Finding.Stack)) },

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -14,6 +15,7 @@ public sealed class StackBelongings(ClusterState state, string name)
         .. Of(BelongingKind.Network, state.Networks.Values.Where(each => each.Stack == name).Select(each => each.Id)),
         .. Of(BelongingKind.Source, state.Sources.Values.Where(Deploys).Select(source => source.Name)),
         .. Of(BelongingKind.Volume, Volumes.Select(volume => volume.PresentName())),
+        .. Of(BelongingKind.Secret, Secrets.Select(secret => secret.Name).Order(StringComparer.Ordinal)),
         .. Of(BelongingKind.Schedule, Schedules.Select(schedule => schedule.Volume)),
         .. Of(BelongingKind.User, Accounts.Users.Values.Where(user => user.Grants.Any(IsOwn)).Select(u => u.Name)),
         .. Of(BelongingKind.Group, Accounts.Groups.Values.Where(group => group.Grants.Any(IsOwn)).Select(g => g.Name)),
@@ -28,12 +30,14 @@ public sealed class StackBelongings(ClusterState state, string name)
 
     /// <summary>True if a stack of this name has been removed, and nobody has ended the name since.</summary>
     public bool IsLeftOver => !state.Stacks.ContainsKey(name) && !IsAwaited
-        && (Volumes.Any() || state.Audit.Records.Any(IsRemoval));
+        && (Volumes.Any() || Secrets.Any() || state.Audit.Records.Any(IsRemoval));
 
     /// <summary>The schedule of the cluster is not among these, because it saves whatever stack has the name.</summary>
     internal IEnumerable<VolumeSchedule> Schedules => (state.Cluster?.VolumeSchedules ?? []).Where(schedule =>
         !schedule.OfCluster && (state.Volumes.TryGetValue(schedule.Volume, out var volume) ? volume.Stack == name
             : HasOwnPrefix(schedule.Volume)));
+
+    internal IEnumerable<Secret> Secrets => LastingSecrets.Of(state.Secrets.Values, name);
 
     internal IEnumerable<Login> Tokens =>
         Accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token && login.Grants.Any(IsOwn));

@@ -75,6 +75,7 @@ internal static class StackChanges
         foreach (var service in ServicesOf(draft, name))
             ServiceChanges.StartRemoval(draft, service);
         draft.RemoveStack(name);
+        LastingSecrets.Follow(draft, stack);
         draft.Put(name, history: null);
         PreviewChanges.NoteEnd(draft, stack);
         PreviewChanges.ReleaseCertificates(draft, stack);

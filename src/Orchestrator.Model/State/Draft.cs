@@ -409,9 +409,10 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     private bool IsListed(Network network) =>
         Stack(network.Stack)?.Spec.Networks.Any(n => !n.External && NetworkNames.IdOf(network.Stack, n) == network.Id) ?? false;
 
-    // A stack that is applied in parts gets its secrets before the services that use them.
-    private bool IsListed(Secret secret) => Stack(secret.Stack) is { Series: not null } stack
-        && stack.Spec.Secrets.Any(listed => listed.Version == secret.Version);
+    // A stack that is applied in parts gets its secrets before the services that use them. A preview keeps a generated
+    // value while no service uses it.
+    private bool IsListed(Secret secret) => Stack(secret.Stack) is { } stack && stack.Spec.Secrets.Any(
+        listed => listed.Version == secret.Version && (stack.Series is not null || listed.Generate));
 
     // Returns whether a service of any stack uses the network. Services with a virtual IP there are checked first,
     // because a search through all replicas takes longer.

@@ -34,7 +34,8 @@ internal sealed class KeptSecrets(ClusterState from)
     public void Sweep(Func<Secret, bool> isListed)
     {
         foreach (var version in _unnamed)
-            if (!_uses.ContainsKey(version) && Find(version) is { Newest: false } secret && !isListed(secret))
+            if (!_uses.ContainsKey(version) && Find(version) is { Newest: false, Lasting: false } secret
+                && !isListed(secret))
                 _all.Remove(version);
     }
 

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Templating;
 using static Orchestrator.Model.LevelErrors;
@@ -65,6 +66,7 @@ public static class LevelRules
     [
         .. spec.Services.Where(service => service.Container?.SecretEnvironment.Count > 0)
             .Select(service => $"service {service.Name}: {SecretEnvironment.Key}"),
+        .. spec.Secrets.Where(secret => secret.Generate).Select(each => $"secret {each.Name}: {LastingSecrets.Key}"),
     ];
 
     private static bool RunsAgain(ServiceSpec service) => service.Rollback?.RunsAgain == true;

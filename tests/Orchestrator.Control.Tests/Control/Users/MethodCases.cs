@@ -52,7 +52,7 @@ internal static class MethodCases
           LocalImages/Join 'names':['shop-web']; Api/StartRun 'service':'shop/web','spec':{}
           Api/UpdateImage 'service':'shop/web'; Api/ListBelongings 'stack':'shop'
           Api/PullImages 'spec':{'name':'shop'}; Api/StopStack 'name':'shop','down':true,'services':['none']
-          Api/StartRun 'project':{'spec':{'name':'shop'}}
+          Api/StartRun 'project':{'spec':{'name':'shop'}}; Api/RotateSecret 'stack':'shop','name':'none'
           GitSources/DeployFromSource 'stack':'shop'; GitSources/CheckRun 'stack':'shop'
         owner any
           Accounts/ListAudit; Accounts/RotateToken

@@ -31,7 +31,7 @@ public sealed class SpecFieldTests
         MountSpec: no_backup
         MountSpec: standby
         StandbyPolicy: max_loss_ms every_ms keep_ms
-        SecretSpec: name kind labels template content version
+        SecretSpec: name kind labels template content version generate
         SecretMount: source kind target uid gid mode
         Callers: services
         Autoscale: min max cpu_percent memory_percent down_after_ms warmup_ms requests_per_second
