@@ -10,6 +10,12 @@ internal sealed record Expansion(string Value, string? Error, IReadOnlyList<stri
 {
     /// <summary>The variables that the text needs, including a required one that has caused the error.</summary>
     public IReadOnlyList<string> Missing { get; init; } = [];
+
+    /// <summary>The variables that are set, but empty.</summary>
+    public IReadOnlyList<string> Empty { get; init; } = [];
+
+    /// <summary>The variables that are not set, and for which the text says what happens then.</summary>
+    public IReadOnlyList<string> Optional { get; init; } = [];
 }
 
 /// <summary>
@@ -23,7 +29,7 @@ internal sealed class Template
 
     private readonly string _text;
     private readonly Func<string, string?> _lookup;
-    private readonly List<string> _unset = [], _required = [];
+    private readonly List<string> _unset = [], _required = [], _empty = [], _optional = [];
     private int _at;
     private string? _error;
 
@@ -41,7 +47,8 @@ internal sealed class Template
         var value = template.ReadText(nesting: 0, live: true);
         return new Expansion(value, template._error, template._unset)
         {
-            Missing = [.. template._unset, .. template._required],
+            Missing = [.. template._unset, .. template._required], Empty = template._empty,
+            Optional = template._optional,
         };
     }
 
@@ -97,6 +104,8 @@ internal sealed class Template
         var sign = _at < _text.Length ? _text[_at++] : '\0';
         var value = _lookup(name);
         var isSet = emptyCounts ? !string.IsNullOrEmpty(value) : value is not null;
+        if (live && string.IsNullOrEmpty(value))
+            (value is null ? _optional : _empty).Add(name);
         switch (sign)
         {
             case '-':
@@ -123,8 +132,8 @@ internal sealed class Template
     private string ValueOf(string name, bool live)
     {
         var value = _lookup(name);
-        if (value is null && live)
-            _unset.Add(name);
+        if (live && string.IsNullOrEmpty(value))
+            (value is null ? _unset : _empty).Add(name);
         return value ?? "";
     }
 

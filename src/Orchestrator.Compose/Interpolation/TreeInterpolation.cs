@@ -32,6 +32,7 @@ internal sealed class TreeInterpolation(Func<string, string?> lookup, Report rep
                 + $"${{{name}:-default}}");
             report.NoteUnset(scalar.At, path, name, expansion.Value);
         }
+        report.NoteBlanks(scalar.At, path, expansion.Value, expansion.Empty, expansion.Optional);
         return ReferenceEquals(expansion.Value, scalar.Value) ? scalar : new YamlScalar(scalar.At, expansion.Value, plain: false) { Mark = scalar.Mark };
     }
 

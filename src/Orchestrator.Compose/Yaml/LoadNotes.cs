@@ -11,6 +11,12 @@ internal sealed class LoadNotes
 
     public List<UnsetVariable> Unset { get; } = [];
 
+    /// <summary>The places of the variables that are set, but empty.</summary>
+    public List<UnsetVariable> Empty { get; } = [];
+
+    /// <summary>The places of the variables that are not set, and need not be.</summary>
+    public List<UnsetVariable> Optional { get; } = [];
+
     public List<MissingInput> Missing { get; } = [];
 
     /// <summary>The absolute forms of the paths that depend on the place of the project.</summary>
@@ -44,10 +50,14 @@ internal sealed class LoadNotes
             Missing.Add(input);
     }
 
-    public void NoteUnset(string name, string place, string field, string text, bool isOnlyName)
+    public void NoteUnset(string name, string place, string field, string text, bool isOnlyName) =>
+        Add(Unset, name, place, field, text, isOnlyName);
+
+    public static void Add(
+        List<UnsetVariable> places, string name, string place, string field, string text, bool isOnlyName)
     {
-        if (Unset.Count < UnsetMost)
-            Unset.Add(new UnsetVariable
+        if (places.Count < UnsetMost)
+            places.Add(new UnsetVariable
             {
                 Name = name, Place = place, Field = field, Text = text[..Math.Min(text.Length, TextLengthMost)],
                 IsOnlyName = isOnlyName,

@@ -60,9 +60,11 @@ internal sealed class SecretCalls(
         var passed = await proposals.PassAsync(change, caller.Actor, Consent.None, cancellation);
         if (passed.Result.Refusal is { } refusal)
             throw Refusals.Of(refusal);
+        string[] ofEmpty = request.Kind == SecretKind.Secret && SecretContents.IsBlank(request.Content.Span)
+            ? [$"{name} is empty; check the command or the file that gives its content"] : [];
         return new CreateSecretResponse
         {
-            Secret = Shown(secret), Warnings = { passed.Warnings, DescribeOutdated(store.State, secret) },
+            Secret = Shown(secret), Warnings = { passed.Warnings, ofEmpty, DescribeOutdated(store.State, secret) },
         };
     }
 

@@ -92,6 +92,8 @@ internal sealed record ResolvedStack(
         var facts = Facts with
         {
             Unset = unset,
+            Empty = [.. project.Empty.Take(UnsetMost)],
+            Optional = [.. project.Optional.Take(UnsetMost)],
             VariableFiles = project.VariableFiles,
             IsNamedByDirectory = project.IsNamedByDirectory,
         };

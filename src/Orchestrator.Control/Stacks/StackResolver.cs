@@ -94,7 +94,7 @@ internal sealed class StackResolver(
             Facts = new ChangeFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
-                EmptiedSecrets = secrets.FindEmptied(), Remarks = remarks,
+                EmptiedSecrets = secrets.FindEmptied(), EmptyContents = secrets.FindEmpty(), Remarks = remarks,
             },
         };
     }

@@ -15,6 +15,12 @@ public sealed record ChangeFacts
 
     public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];
 
+    /// <summary>The places of the variables that are set, but empty.</summary>
+    public IReadOnlyList<UnsetVariable> Empty { get; init; } = [];
+
+    /// <summary>The places at which the file allows that a variable is not set.</summary>
+    public IReadOnlyList<UnsetVariable> Optional { get; init; } = [];
+
     /// <summary>The names of the project's files of variables, such as ".env".</summary>
     public IReadOnlyList<string> VariableFiles { get; init; } = [];
 
@@ -26,6 +32,9 @@ public sealed record ChangeFacts
 
     /// <summary>The names of the secrets that have a content, and would get an empty one.</summary>
     public IReadOnlyList<string> EmptiedSecrets { get; init; } = [];
+
+    /// <summary>The secrets that are new and empty, and all secrets and configs whose content becomes empty.</summary>
+    public IReadOnlyList<SecretSpec> EmptyContents { get; init; } = [];
 
     public IReadOnlyList<PathEdits> Edits { get; init; } = [];
 

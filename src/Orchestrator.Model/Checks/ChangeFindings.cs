@@ -59,7 +59,7 @@ public static class ChangeFindings
             .. new ReturnChecks(stack, after).Find(), .. new ProjectChecks(stack, facts).Find(),
             .. new ReplicaChecks(stack, records, facts).Find(), .. new EmptyMountChecks(stack, after).Find(),
             .. new UntiedChecks(stack, facts).Find(), .. ConstraintChecks.Of(stack), .. UnusedBackupChecks.Of(stack),
-            .. PasswordChecks.Of(stack, after),
+            .. PasswordChecks.Of(stack, after), .. new EmptyValueChecks(stack, facts).Find(),
         ];
     }
 }

@@ -38,6 +38,7 @@ public static class OpenQuestions
             ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
             ?? PasswordChecks.FindOpen(stack.Name, question, nowMs)
+            ?? EmptyValueChecks.FindOpen(stack, service, question, nowMs)
         where shown is not null
         select new Finding(shown) { Subject = question.Kind, Stack = stack.Name, About = question.Subject };
 

@@ -82,6 +82,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind UnsetVariable = Question(
         "unset-variable", RiskKind.UnsetVariable, "A value becomes empty, because its variable is no longer set.");
 
+    public static readonly FindingKind EmptyValue = Question(
+        "empty-value", RiskKind.UnsetVariable,
+        "A value or a part of it becomes empty, as after a failed lookup in a vault. Or a new secret is empty.");
+
     public static readonly FindingKind OtherPassword = Question(
         "other-password", RiskKind.OtherPassword,
         "A generated secret gets another value, or a database with data gets a new generated secret.");
