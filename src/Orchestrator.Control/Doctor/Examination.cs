@@ -35,7 +35,8 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
     /// <summary>Returns the findings for which no machine must be asked.</summary>
     public static IEnumerable<Finding> FindKnown(ClusterState state, LeaderWork work) =>
     [
-        .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. StateChecks.Of(state, NowMs),
+        .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()),
+        .. StateChecks.Of(state, NowMs, secret => work.Key()?.Open(secret)),
         .. work.Get<SourceWork>().AddFindings(state, WorkloadChecks.Of(state, NowMs), NowMs),
         .. Troubles(state, work), .. work.Get<UpdateLoop>().Findings(state),
         .. StandbyHealth.Findings(state, work.Sessions.Standbys()),

@@ -2,16 +2,18 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Doctor;
 
-/// <summary>Lists all credentials of people and programs that expire.</summary>
+/// <summary>Lists all credentials and certificates that expire, and that a person must renew.</summary>
 public static class Expiries
 {
     public const string Subject = "expiry";
 
-    public static IEnumerable<Finding> Findings(ClusterState state, long nowMs) =>
-        In(state).Where(expiry => expiry.IsNear(nowMs)).Select(expiry => expiry.ToFinding());
+    /// <param name="open">Decrypts a secret. Without it, the certificates in secrets are left out.</param>
+    public static IEnumerable<Finding> Findings(ClusterState state, long nowMs, Func<Secret, byte[]?>? open = null) =>
+        In(state, open ?? (_ => null)).Where(expiry => expiry.IsNear(nowMs)).Select(expiry => expiry.ToFinding(nowMs));
 
-    public static IEnumerable<Expiry> In(ClusterState state) =>
+    private static IEnumerable<Expiry> In(ClusterState state, Func<Secret, byte[]?> open) =>
     [
+        .. new CertificateExpiries(state, open).List(),
         .. state.Accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token).Select(Of),
         .. state.Access.Administrators.Values
             .Where(each => !state.Access.IsRevokedSince(CredentialKind.CredentialAdmin, each.Name, each.CreatedMs))

@@ -10,10 +10,11 @@ namespace Orchestrator.Model.Doctor;
 /// </summary>
 public static class StateChecks
 {
-    public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
+    /// <param name="open">See <see cref="Expiries.Findings"/>.</param>
+    public static IEnumerable<Finding> Of(ClusterState state, long nowMs, Func<Secret, byte[]?>? open = null) =>
     [
         .. UnclaimedReplicas.Findings(state), .. BackupChecks.Of(state, nowMs), .. RotationRules.Findings(state),
-        .. Expiries.Findings(state, nowMs), .. ImageChecks.Of(state, nowMs), .. Orphans.Findings(state, nowMs),
+        .. Expiries.Findings(state, nowMs, open), .. ImageChecks.Of(state, nowMs), .. Orphans.Findings(state, nowMs),
         .. DataFindings.Of(state),
     ];
 }
