@@ -16,7 +16,8 @@ internal static class SecretCommands
     public static Command Create(Shell shell, SecretKind kind)
     {
         var word = kind.ToString().ToLowerInvariant();
-        var command = new Command(word, $"List, make and remove {word}s of the cluster; those of a stack are in its compose file")
+        var description = $"List, make and remove {word}s of the cluster; those of a stack are in its compose file";
+        var command = new Command(word, description)
         {
             List(shell, kind, word), Make(shell, kind, word), Inspect(shell, kind), Remove(shell, kind, word),
         };

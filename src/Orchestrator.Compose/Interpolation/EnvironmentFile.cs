@@ -161,7 +161,8 @@ internal sealed class EnvironmentFile
             _report.Warn(at, name, $"the variable {unset} is not set, so an empty text is used");
             _report.NoteUnset(at, name, unset, expansion.Value);
         }
-        _report.NoteBlanks(at, name, expansion.Value, expansion.Empty, expansion.Optional);
+        foreach (var empty in expansion.Empty)
+            _report.NoteEmpty(at, name, empty, expansion.Value);
         Set(name, expansion.Value);
     }
 

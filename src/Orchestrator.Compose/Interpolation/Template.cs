@@ -13,9 +13,6 @@ internal sealed record Expansion(string Value, string? Error, IReadOnlyList<stri
 
     /// <summary>The variables that are set, but empty.</summary>
     public IReadOnlyList<string> Empty { get; init; } = [];
-
-    /// <summary>The variables that are not set, and for which the text says what happens then.</summary>
-    public IReadOnlyList<string> Optional { get; init; } = [];
 }
 
 /// <summary>
@@ -29,7 +26,7 @@ internal sealed class Template
 
     private readonly string _text;
     private readonly Func<string, string?> _lookup;
-    private readonly List<string> _unset = [], _required = [], _empty = [], _optional = [];
+    private readonly List<string> _unset = [], _required = [], _empty = [];
     private int _at;
     private string? _error;
 
@@ -48,7 +45,6 @@ internal sealed class Template
         return new Expansion(value, template._error, template._unset)
         {
             Missing = [.. template._unset, .. template._required], Empty = template._empty,
-            Optional = template._optional,
         };
     }
 
@@ -104,8 +100,8 @@ internal sealed class Template
         var sign = _at < _text.Length ? _text[_at++] : '\0';
         var value = _lookup(name);
         var isSet = emptyCounts ? !string.IsNullOrEmpty(value) : value is not null;
-        if (live && string.IsNullOrEmpty(value))
-            (value is null ? _optional : _empty).Add(name);
+        if (live && value is "")
+            _empty.Add(name);
         switch (sign)
         {
             case '-':

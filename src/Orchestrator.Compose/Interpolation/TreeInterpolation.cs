@@ -32,7 +32,8 @@ internal sealed class TreeInterpolation(Func<string, string?> lookup, Report rep
                 + $"${{{name}:-default}}");
             report.NoteUnset(scalar.At, path, name, expansion.Value);
         }
-        report.NoteBlanks(scalar.At, path, expansion.Value, expansion.Empty, expansion.Optional);
+        foreach (var name in expansion.Empty)
+            report.NoteEmpty(scalar.At, path, name, expansion.Value);
         return ReferenceEquals(expansion.Value, scalar.Value) ? scalar : new YamlScalar(scalar.At, expansion.Value, plain: false) { Mark = scalar.Mark };
     }
 

@@ -145,7 +145,7 @@ public static class ComposeLoader
                 Facts = new ProjectFacts
                 {
                     Unset = { report.Notes.Unset }, Origins = { report.Notes.Origins },
-                    Empty = { report.Notes.Empty }, Optional = { report.Notes.Optional },
+                    Empty = { report.Notes.Empty },
                     VariableFiles = { report.Notes.VariableFiles }, Inactive = { draft.Inactive },
                     WrittenKeys = WrittenKeyReader.Read(draft),
                 },

@@ -23,6 +23,8 @@ internal static class EnvironmentReader
             service.VariableFields[key] = at;
             if (char.IsWhiteSpace(key[^1]))
                 at.RefuseKey($"got \"{key}\" as the name of a variable; remove the space before =");
+            if (value is null && at.Lookup(key) is "")
+                at.Report.NoteEmpty(at.Node.At, at.Path, key, $"{key}=");
             if ((value ?? at.Lookup(key)) is { } known)
                 service.Container.Environment[key] =
                     TemplateReader.CheckVariable(at, known, at.Key.Length > 0 ? "" : key);
@@ -58,8 +60,8 @@ internal static class EnvironmentReader
                 unset.Warn(
                     $"{name} has no value here and is not set in the environment of `orc`, so containers do not get "
                     + $"it, although `env_file` has a value; to use that value, remove {name} from `environment`");
-            else if (!service.Container.Environment.ContainsKey(name))
-                service.Container.Environment.Add(name, value);
+            else if (service.Container.Environment.TryAdd(name, value) && value.Length == 0)
+                field.Report.NoteEmpty(field.Node.At, $"services.{service.Spec.Name}.environment.{name}", name, "");
     });
 
     private static void ReadFile(Field item, EnvFile file, ServiceDraft service, Dictionary<string, string> values)

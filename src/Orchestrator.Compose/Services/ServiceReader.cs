@@ -15,7 +15,7 @@ internal static partial class ServiceReader
         { "entrypoint", (f, s) => s.Container.EntrypointSet = CommandReader.Read(f, s.Container.Entrypoint), true },
         { "environment", EnvironmentReader.Read },
         { "env_file", EnvironmentReader.ReadFiles },
-        { SecretEnvironment.Key, SecretEnvironmentReader.Read },
+        { "x-orc-secret-environment", SecretEnvironmentReader.Read },
         { "working_dir", (f, s) => s.Container.WorkingDir = ReadAbsolutePath(f) },
         { "user", (f, s) => s.Container.User = f.Text("a user such as \"1000\", \"1000:1000\" or \"www-data\"") ?? "" },
         { "hostname", (f, s) => s.Container.Hostname = ReadHostname(f, isTemplate: true) },

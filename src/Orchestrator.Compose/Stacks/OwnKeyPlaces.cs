@@ -21,7 +21,7 @@ internal static class OwnKeyPlaces
             ("services.NAME.volumes[N]", MountReader.Keys),
             ("volumes.NAME", VolumeReader.Keys),
             ("secrets.NAME", SecretReader.Keys),
-            ("configs.NAME", SecretReader.Keys),
+            ("configs.NAME", SecretReader.ConfigKeys),
         }.SelectMany(p => p.Keys.Where(OwnKeys.IsOwn), (p, key) => (p.Place, Key: key))
             .ToLookup(p => p.Key, p => p.Place, StringComparer.Ordinal));
 

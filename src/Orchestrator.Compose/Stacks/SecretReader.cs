@@ -21,7 +21,7 @@ internal static class SecretReader
     {
         Common,
         { "content", RefuseContent },
-        { LastingSecrets.Key, (f, d) => d.Spec.Generate = f.Flag() ?? false },
+        { "x-orc-generate", (f, d) => d.Spec.Generate = f.Flag() ?? false },
     };
 
     private static readonly Keys<Draft> s_configKeys = new("a config")
@@ -42,7 +42,9 @@ internal static class SecretReader
         ["template_driver"] = (f, d) => d.Spec.Template = f.OneOf("golang") is not null,
     };
 
-    public static IEnumerable<string> Keys => s_configKeys.Union(s_secretKeys);
+    public static IEnumerable<string> Keys => s_secretKeys;
+
+    public static IEnumerable<string> ConfigKeys => s_configKeys;
 
     public static void Read(Field all, StackDraft stack, SecretKind kind)
     {

@@ -14,9 +14,6 @@ internal sealed class LoadNotes
     /// <summary>The places of the variables that are set, but empty.</summary>
     public List<UnsetVariable> Empty { get; } = [];
 
-    /// <summary>The places of the variables that are not set, and need not be.</summary>
-    public List<UnsetVariable> Optional { get; } = [];
-
     public List<MissingInput> Missing { get; } = [];
 
     /// <summary>The absolute forms of the paths that depend on the place of the project.</summary>
@@ -53,7 +50,10 @@ internal sealed class LoadNotes
     public void NoteUnset(string name, string place, string field, string text, bool isOnlyName) =>
         Add(Unset, name, place, field, text, isOnlyName);
 
-    public static void Add(
+    public void NoteEmpty(string name, string place, string field, string text) =>
+        Add(Empty, name, place, field, text, isOnlyName: false);
+
+    private static void Add(
         List<UnsetVariable> places, string name, string place, string field, string text, bool isOnlyName)
     {
         if (places.Count < UnsetMost)

@@ -36,13 +36,9 @@ internal sealed record Report(string File)
     public void NoteUnset(Position at, string field, string variable, string text, bool isOnlyName = false) =>
         Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text, isOnlyName);
 
-    public void NoteBlanks(
-        Position at, string field, string text, IEnumerable<string> empty, IEnumerable<string> optional)
-    {
-        foreach (var (list, names) in new[] { (Notes.Empty, empty), (Notes.Optional, optional) })
-            foreach (var name in names)
-                LoadNotes.Add(list, name, $"{at.Origin?.File ?? File}:{at.Line}", field, text, isOnlyName: false);
-    }
+    /// <inheritdoc cref="NoteUnset"/>
+    public void NoteEmpty(Position at, string field, string variable, string text) =>
+        Notes.NoteEmpty(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text);
 
     public void NoteMissing(Position at, string field, string name, bool isFile = false) =>
         Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}", isFile));

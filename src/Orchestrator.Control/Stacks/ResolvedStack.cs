@@ -93,7 +93,6 @@ internal sealed record ResolvedStack(
         {
             Unset = unset,
             Empty = [.. project.Empty.Take(UnsetMost)],
-            Optional = [.. project.Optional.Take(UnsetMost)],
             VariableFiles = project.VariableFiles,
             IsNamedByDirectory = project.IsNamedByDirectory,
         };

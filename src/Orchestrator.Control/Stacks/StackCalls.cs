@@ -126,7 +126,7 @@ internal sealed class StackCalls(
         PrivateFiles.Move(
             spec, path => confinement.MayReadOnNodes(path) || shared.Contains(path), confinement.FindUntouched(spec));
         confinement.Check(spec);
-        StackResolver.Validate(spec, state);
+        StackResolver.Validate(new PutStack { Spec = spec, Reverts = true }, state);
         var stack = new ResolvedStack(spec, state, [], new())
         {
             Return = plan, EarlierOrigin = apply.Origin, TextVersion = apply.TextVersion,

@@ -18,9 +18,6 @@ public sealed record ChangeFacts
     /// <summary>The places of the variables that are set, but empty.</summary>
     public IReadOnlyList<UnsetVariable> Empty { get; init; } = [];
 
-    /// <summary>The places at which the file allows that a variable is not set.</summary>
-    public IReadOnlyList<UnsetVariable> Optional { get; init; } = [];
-
     /// <summary>The names of the project's files of variables, such as ".env".</summary>
     public IReadOnlyList<string> VariableFiles { get; init; } = [];
 

@@ -62,7 +62,8 @@ internal sealed class EmptyValueChecks(StackChange stack, ChangeFacts facts)
         if (facts.Empty.FirstOrDefault(each => next.Has(each) || MayHaveComeFrom(next, each)) is { } empty)
             return $"{ShortText.Line(empty.Place, 200)}: {subject} would lose its value, or a part of it, because the "
                 + $"variable {ShortText.Line(empty.Name, 100)} is empty";
-        return next is { Key: "environment", Text: "" } && !facts.Optional.Any(next.Has)
+        // Docker's clients expand the variables themselves, so nothing tells an empty one from a written value.
+        return next is { Key: "environment", Text: "" } && stack.Put!.Parts.Count > 0
             ? $"{subject} would become empty" : null;
     }
 

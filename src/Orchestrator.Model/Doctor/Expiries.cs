@@ -9,7 +9,8 @@ public static class Expiries
 
     /// <param name="open">Decrypts a secret. Without it, the certificates in secrets are left out.</param>
     public static IEnumerable<Finding> Findings(ClusterState state, long nowMs, Func<Secret, byte[]?>? open = null) =>
-        In(state, open ?? (_ => null)).Where(expiry => expiry.IsNear(nowMs)).Select(expiry => expiry.ToFinding(nowMs));
+        In(state, open ?? (_ => null)).Where(expiry => expiry.IsNear(nowMs))
+            .Select(expiry => (expiry with { IsOver = nowMs >= expiry.EndMs }).ToFinding());
 
     private static IEnumerable<Expiry> In(ClusterState state, Func<Secret, byte[]?> open) =>
     [

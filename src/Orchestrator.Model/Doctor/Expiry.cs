@@ -12,16 +12,18 @@ public sealed record Expiry(string Name, long CreatedMs, long EndMs, string Reme
     /// <summary>True if the cluster goes on using it, so that its end is never intended.</summary>
     public bool IsNeeded { get; init; }
 
-    public string Problem => $"{Name} expires on {DateTimeOffset.FromUnixTimeMilliseconds(EndMs):u}";
+    public bool IsOver { get; init; }
+
+    public string Problem =>
+        $"{Name} {(IsOver ? "has expired" : "expires")} on {DateTimeOffset.FromUnixTimeMilliseconds(EndMs):u}";
 
     /// <summary>Returns whether a warning is due. A short-lived credential gets none, because its end is intended.
     /// </summary>
     public bool IsNear(long nowMs) => IsNeeded ? EndMs - nowMs <= WarningMs : EndMs - CreatedMs > WarningMs
         && nowMs < EndMs && EndMs - nowMs <= Math.Min(WarningMs, (EndMs - CreatedMs) / 2);
 
-    public Finding ToFinding(long nowMs) => new Finding
+    public Finding ToFinding() => new Finding
     {
-        Subject = Expiries.Subject, Part = $"{Name} {CreatedMs}", Stack = Stack, Remedy = Remedy,
-        Problem = nowMs < EndMs ? Problem : $"{Name} has expired on {DateTimeOffset.FromUnixTimeMilliseconds(EndMs):u}",
+        Subject = Expiries.Subject, Part = $"{Name} {CreatedMs}", Stack = Stack, Problem = Problem, Remedy = Remedy,
     };
 }

@@ -13,7 +13,7 @@ internal static class ExampleFiles
     private static readonly Dictionary<string, string> s_environment = new()
     {
         ["TAG"] = "7.2", ["EMPTY"] = "", ["HOME"] = "/root", ["PASSED_ON"] = "yes", ["BLOG_HOST"] = "blog.example.com",
-        ["BLOG_PASSWORD"] = "a", ["GRAFANA_PASSWORD"] = "b", ["POSTGRES_PASSWORD"] = "c",
+        ["BLOG_PASSWORD"] = "a", ["GRAFANA_PASSWORD"] = "b", ["POSTGRES_PASSWORD"] = "c", ["API_KEY"] = "d",
     };
 
     public static IReadOnlyDictionary<string, (string Text, StackSpec Spec)> All { get; } = Find()

@@ -105,6 +105,6 @@ public sealed class KeyRotationTests
         return ByteString.FromBase64($"{found["secrets"]![0]!["content"]}").ToStringUtf8();
     }
 
-    private static List<byte[]> KeyFiles(TeamCluster cluster) =>
+    internal static List<byte[]> KeyFiles(TeamCluster cluster) =>
         [.. Directory.GetFiles(cluster.Group.Root, "data.key", SearchOption.AllDirectories).Select(File.ReadAllBytes)];
 }

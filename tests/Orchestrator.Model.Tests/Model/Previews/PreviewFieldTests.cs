@@ -30,7 +30,7 @@ public sealed class PreviewFieldTests
         replaced ServiceSpec: min_available_percent
         limited ServiceSpec: replicas mode network_mode
         renamed ServiceSpec: labels
-        rewritten ContainerSpec: entrypoint command environment extra_hosts
+        rewritten ContainerSpec: entrypoint command environment extra_hosts secret_environment
         searched ContainerSpec: hostname domainname working_dir dns_search annotations
         renamed ContainerSpec: labels
         kept ContainerSpec: entrypoint_set command_set user stop_signal stop_grace_period_ms cap_drop read_only init
@@ -71,7 +71,7 @@ public sealed class PreviewFieldTests
         kept NetworkSpec: name internal encrypted ipv6
         replaced NetworkSpec: id subnet ipv6_subnet external attachable
         renamed NetworkSpec: labels
-        kept SecretSpec: name kind
+        kept SecretSpec: name kind generate
         limited SecretSpec: external_name template content version
         renamed SecretSpec: labels
         kept SecretMount: source kind target uid gid mode

@@ -105,6 +105,7 @@ public sealed class StackPlanTests
         (everything.Sleep, everything.StaysAwake) = (new SleepSpec(), true);
         (everything.Egress, everything.DemandedEgress) = (new EgressList(), new EgressList());
         everything.Container.Isolation = Isolation.User;
+        everything.Container.SecretEnvironment["K"] = "V";
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything);
         // The two lists of platforms follow from the images, whose changes are shown. `raised` is part of the level.
         // `default_keys` marks the lines of other fields.
