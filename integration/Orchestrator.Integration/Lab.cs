@@ -146,7 +146,7 @@ public sealed class Lab : IAsyncLifetime
         var copy = await CopyToAsync("laptop", Path.Combine(SourceTree.Root, "manifests", name));
         return await TestCommands.RunAsync(
             Script, ["orc", Directory, "apply", "-f", Path.Combine(copy, "compose.yaml"), "--timeout", "90s"],
-            new Dictionary<string, string> { ["REGISTRY"] = Registry, ["POSTGRES_PASSWORD"] = "a long password" });
+            new Dictionary<string, string> { ["REGISTRY"] = Registry });
     }
 
     /// <summary>Gives killed agents more time. A busy machine needs so long to start one that its replicas would get
