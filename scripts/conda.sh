@@ -2,6 +2,7 @@
 # Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, and clients of the Docker API.
 #   conda.sh release   instead installs what checks a release: actionlint, and the oldest C library that it supports
 #   conda.sh git       instead installs Gitea and sops, for the tests of Git sources
+#   conda.sh vault     instead installs Vault, for the guide about vaults
 # Without micromamba, nothing is installed, and their tests are skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -21,6 +22,10 @@ fi
 if [ "${1:-}" = git ]; then
   install_peer gitea 1.25.5 bin/gitea
   install_peer go-sops 3.13.1 bin/sops
+  exit
+fi
+if [ "${1:-}" = vault ]; then
+  install_peer vault 1.21.4 bin/vault
   exit
 fi
 install_peer seaweedfs 4.18 bin/weed

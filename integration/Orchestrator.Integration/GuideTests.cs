@@ -26,6 +26,8 @@ public sealed partial class GuideTests(Lab lab) : LabTest
         var guide = Path.GetFileNameWithoutExtension(page);
         if (guide == "delivery")
             _ = CondaPrograms.Gitea;
+        if (guide == "vaults")
+            _ = (CondaPrograms.Vault, CondaPrograms.Sops);
         var machine = MachineFor(guide);
         var home = Path.Combine(lab.Directory, machine, Name);
         var files = Directory.CreateDirectory(Path.Combine(lab.Directory, "guides", Name, Stack)).Parent!.FullName;
@@ -45,8 +47,8 @@ public sealed partial class GuideTests(Lab lab) : LabTest
     private static string MachineFor(string guide) => guide switch
     {
         "build" or "images" or "one-machine" or "registry" => Host,
-        // These guides restart an agent, or start a mail server or a forge, so their shells must see the lab.
-        "networks" or "alerts" or "delivery" => "client",
+        // These guides restart an agent, or start a server of their own, so their shells must see the lab.
+        "networks" or "alerts" or "delivery" or "vaults" => "client",
         _ => "laptop",
     };
 

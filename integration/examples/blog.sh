@@ -3,7 +3,7 @@
 # shellcheck source=integration/examples/lib.sh
 . "$(dirname "$0")/lib.sh"
 host=blog.example.com holder=mariadb.1
-variables+=("BLOG_HOST=$host" "BLOG_PASSWORD=$password")
+variables+=("BLOG_HOST=$host")
 
 offer_images() {
   local added=$root/integration/examples/images
@@ -60,12 +60,11 @@ has() { # NAME
     visit "$path" | cmp - "$dir/$1.txt"
 }
 
-# MariaDB keeps its first password, so an apply with another one must not look like a success.
+# MariaDB keeps its first password, so a rotation must not look like a success.
 wrong_password() {
-  variables+=(BLOG_PASSWORD=another-password)
-  apply --detach
+  orc secret rotate blog/password --detach 2>&1 | grep 'keeps its old password'
   await "word of the failure" eval 'orc ps blog | grep "not ready: HTTP 500"'
-  unset 'variables[-1]'
+  orc rollback blog --yes
   recovers wrong-password
 }
 

@@ -11,4 +11,9 @@ before() {
     "orc secret create"*) echo secret >password.txt ;;
   esac
 }
-after() { [ ! -e password.txt ] || command orc secret rm smtp_password; }
+after() {
+  [ -e password.txt ] || return 0
+  command orc secret rm smtp_password
+  command orc stack rm shop --wait
+  command orc secret rm shop/db
+}

@@ -35,6 +35,7 @@ async function applyOtherTemplates(page: Page): Promise<void> {
     await page.goto(`${url}#/templates`);
     await planTemplate(page, name);
     if (name === "blog") await dropCertificate(page);
+    if (name === "monitoring") await keepPassword(page);
     await press(page, "Apply");
     await follow(page, `Open ${name}`);
     await page
@@ -46,14 +47,20 @@ async function applyOtherTemplates(page: Page): Promise<void> {
   }
 }
 
+async function keepPassword(page: Page): Promise<void> {
+  const password = await page.getByLabel("GRAFANA_PASSWORD").inputValue();
+  await page.reload();
+  assert.match(password, /^\w{24}$/);
+  assert.equal(await page.getByLabel("GRAFANA_PASSWORD").inputValue(), password);
+  await press(page, "Show the plan");
+}
+
 // The cluster would order it on the internet.
 async function dropCertificate(page: Page): Promise<void> {
   await inspect(page, "template", "Create secret password");
-  const password = await page.getByLabel("BLOG_PASSWORD").inputValue();
+  assert.equal(await page.getByLabel("BLOG_PASSWORD").inputValue(), "");
   await page.reload();
   await press(page, "Plain text");
-  assert.match(password, /^\w{24}$/);
-  assert.equal(await page.getByLabel("BLOG_PASSWORD").inputValue(), password);
   const editor = page.getByLabel("compose.yaml");
   await editor.fill((await editor.inputValue()).replace(", tls: auto", ""));
   await press(page, "Show the plan");

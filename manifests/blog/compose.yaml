@@ -1,5 +1,5 @@
 # WordPress behind HTTPS. The cluster orders and renews the certificate, so BLOG_HOST must lead to its nodes.
-# BLOG_HOST and BLOG_PASSWORD must be set where the file is applied.
+# BLOG_HOST must be set where the file is applied.
 name: blog
 
 services:
@@ -61,5 +61,5 @@ configs:
       post_max_size = 128M
 
 secrets:
-  # MariaDB reads it only at its first start. To change it later, first run ALTER USER in the database.
-  password: { environment: BLOG_PASSWORD }
+  # The cluster makes the password unless the variable has one. MariaDB reads it only at its first start.
+  password: { environment: BLOG_PASSWORD, x-orc-generate: true }

@@ -1,5 +1,4 @@
 # PostgreSQL on one volume, and a dump of it every night. Backups older than two weeks are removed.
-# POSTGRES_PASSWORD must be set where the file is applied.
 name: database
 
 services:
@@ -48,4 +47,5 @@ volumes:
   backups:
 
 secrets:
-  password: { environment: POSTGRES_PASSWORD }
+  # The cluster makes the password unless the variable has one. PostgreSQL reads it only at its first start.
+  password: { environment: POSTGRES_PASSWORD, x-orc-generate: true }

@@ -59,7 +59,8 @@ fetch_for_parts() {
   for part in $(sed 's/promises/manual peers release/' <<<"${chosen[*]}"); do
     case $part in
       shipped) scripts/setup.sh peers ;;
-      cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask ;;
+      cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask &&
+        scripts/conda.sh vault ;;
       examples) scripts/setup.sh peers demo &&
         scripts/images.sh postgres python redis patroni wordpress mariadb prometheus ;;
       data) scripts/setup.sh peers && scripts/images.sh postgres ;;

@@ -22,7 +22,7 @@ public sealed partial class ComposeExampleTests
     public void A_compose_file_runs_as_pasted(string place)
     {
         var example = Manual.Examples.Single(e => e.ToString() == place);
-        var environment = new Dictionary<string, string>();
+        var environment = new Dictionary<string, string> { ["API_KEY"] = "x" };
         var result = ComposeLoader.Load("compose.yaml", "/srv/shop", p => Open(example, p), environment);
         Assert.Empty(result.Errors.Select(e => e.ToString()));
         var cluster = Cluster(example);
@@ -57,6 +57,7 @@ public sealed partial class ComposeExampleTests
             update.Description.GenericResources["gpu"] = 2;
             (update.Description.Ipv6, update.Description.RunsHooks) = (true, true);
             update.Description.LimitsEgress = update.Description.ChangesEgress = true;
+            update.Description.FillsVariables = true;
             update.Description.Isolations.Add(
                 Enum.GetValues<Isolation>().Select(level => new IsolationTrial { Level = level }));
             update.Description.WireguardKey = "key";

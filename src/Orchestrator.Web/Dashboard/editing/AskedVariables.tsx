@@ -20,11 +20,11 @@ export function AskedVariables({ variables, env, onChange }: Props) {
   return (
     <div class="filters asked">
       {shown.current.map(({ name, hint, kind }) => (
-        <Field key={name} label={kind === "optional" ? `${name} (optional)` : name}>
+        <Field key={name} label={kind === "optional" || kind === "generated" ? `${name} (optional)` : name}>
           <input
             {...verbatim}
             value={values.get(name) ?? ""}
-            placeholder={hint.replace(/.*such as /, "")}
+            placeholder={kind === "generated" ? "the cluster makes one" : hint.replace(/.*such as /, "")}
             required={kind === "required" || kind === "secret"}
             onInput={(event) => onChange(putVariable(env, name, event.currentTarget.value))}
           />

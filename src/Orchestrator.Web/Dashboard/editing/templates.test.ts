@@ -24,6 +24,6 @@ test("the description and the kinds of variables come from the file", () => {
   assert.match(describeTemplate(blog), /^WordPress behind HTTPS\. .* its nodes\.$/);
   assert.deepEqual(
     variablesOf(blog).map(({ name, kind }) => `${name} ${kind}`),
-    ["BLOG_HOST required", "BLOG_PASSWORD secret", "REGISTRY optional"],
+    ["BLOG_HOST required", "BLOG_PASSWORD generated", "REGISTRY optional"],
   );
 });

@@ -16,7 +16,7 @@ export interface Template {
 export interface Variable {
   name: string;
   hint: string;
-  kind: "required" | "secret" | "optional" | "missing";
+  kind: "required" | "secret" | "generated" | "optional" | "missing";
 }
 
 /** The examples that need no build. */
@@ -47,6 +47,7 @@ export function variablesOf({ compose }: Template): Variable[] {
   const all = new Map([
     ...find(/\$\{(\w+):\?([^}]*)\}/g, "required"),
     ...find(/\{ environment: (\w+) \}/g, "secret"),
+    ...find(/\{ environment: (\w+), x-orc-generate: true \}/g, "generated"),
     ...find(/\$\{(\w+):-([^}]*)\}/g, "optional"),
   ]);
   return [...all.values()];
