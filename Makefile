@@ -57,11 +57,11 @@ test-lab: ## Integration tests against a lab that stays up: ARGS="-class *.JobTe
 test-v2: publish ## The runtime, a cluster and the units of systemd on cgroup version 2 alone: Debian in an emulated machine
 	@scripts/testing/test-v2.sh
 
-sim: ## The control plane on virtual time, by chance: SEEDS=1000 new ones, those from FIRST=N again, or SEED=7 with its trace
+sim: ## The control plane on virtual time, by chance: SEEDS=1000 of all stories, of one from FIRST=N, or SEED=7 with its trace
 	@scripts/setup.sh build
 	@dotnet build tests/Orchestrator.Simulation -c $(CONFIGURATION) -v quiet -nologo
 	@. scripts/sdk.sh; tests/Orchestrator.Simulation/bin/$(CONFIGURATION)/net10.0/Orchestrator.Simulation sim \
-	  $(if $(SEED),--seed $(SEED),--seeds $(or $(SEEDS),1000) $(if $(FIRST),--first $(FIRST)))
+	  $(if $(SEED),--seed $(SEED),--seeds $(or $(SEEDS),1000) $(if $(FIRST),--first $(FIRST),$(if $(MIX),--mix $(MIX))))
 
 .PHONY: search-data
 search-data: ## Faults and commands by chance on a real cluster, which must lose no data: MINUTES=10 FIRST=N, or SEED=7

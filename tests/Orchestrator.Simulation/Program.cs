@@ -21,7 +21,10 @@ internal static class Program
         ["sim", "--seeds", var count, "--first", var first, "--bug", var bug] => Run(
             ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture),
             PlantedBugs.Named(bug).Rules),
-        ["sim", "--seeds", var count] => Run(FirstSeed.New(), int.Parse(count, CultureInfo.InvariantCulture)),
+        ["sim", "--seeds", var count] => RunAll(FirstSeed.New(), int.Parse(count, CultureInfo.InvariantCulture)),
+        ["sim", "--seeds", var count, "--mix", var offset] =>
+            RunAll(ulong.Parse(offset, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
+        ["sim", "--list", .. var l] => Report([.. l.Select(ulong.Parse)], () => new Rules()), // TEMP
         ["sim", "--seeds", var count, "--first", var first] => Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--first", var first, "--with", var model] =>
             Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture), () =>
@@ -53,8 +56,19 @@ internal static class Program
     private static int Run(ulong first, int count, Func<Rules> rules)
     {
         Console.WriteLine(Sweep.Repeat(first, count));
+        return Report(Sweep.From(first, count), rules);
+    }
+
+    private static int RunAll(ulong offset, int count)
+    {
+        Console.WriteLine(Line($"the same seeds again: make sim SEEDS={count} MIX={offset}"));
+        return Report(Stories.Mix(offset, count), () => new Rules());
+    }
+
+    private static int Report(IReadOnlyList<ulong> seeds, Func<Rules> rules)
+    {
         var watch = Stopwatch.StartNew();
-        var outcomes = Sweep.Of(first, count, rules, stopsAtFailure: false);
+        var outcomes = Sweep.Of(seeds, rules, stopsAtFailure: false);
         var seconds = watch.Elapsed.TotalSeconds;
         var failed = outcomes.Where(o => o.Failure is not null).ToList();
         Console.WriteLine(Line($"{outcomes.Count} seeds in {seconds:0.0} s: {outcomes.Count / seconds:0} seeds/s"));

@@ -6,7 +6,7 @@ namespace Orchestrator.Simulation;
 
 public sealed class SeedTests
 {
-    private const int TailLines = 80;
+    private const int TailLines = 80, SeedsPerShare = 50;
 
     // Each of these seeds has found a bug.
     private static readonly ulong[] s_failedBefore =
@@ -44,19 +44,14 @@ public sealed class SeedTests
         6000000097100060, 6000000097200526, 6000000097202372,
         6500000000000078, 6500000113000068, 6500000113000096, 6500000113000378,
         6500000114000374, 6500000114000348, 6500000114001049,
+        6000000084000020, 7000000084000028, 6000000097100146, 6000000097200214, 6000000097202262, 6000000097202490,
     ];
 
+    public static TheoryData<ulong, int> Searches { get; } =
+        [.. Stories.All.Select(story => (story.FirstSeed, story.Share * SeedsPerShare))];
+
     [Theory, Slow(Part.Search)]
-    [InlineData(0, 1000)]
-    [InlineData(StandbyStory.FirstSeed, 200)]
-    [InlineData(LeaseStory.FirstSeed, 200)]
-    [InlineData(DataStory.FirstSeed, 200)]
-    [InlineData(SleepStory.FirstSeed, 200)]
-    [InlineData(ChangeStory.FirstSeed, 400)]
-    [InlineData(ReleaseStory.FirstSeed, 150)]
-    [InlineData(ReleaseStory.FirstSeedWithDefaults, 150)]
-    [InlineData(NodeStory.FirstSeed, 200)]
-    [InlineData(MoveStory.FirstSeed, 100)]
+    [MemberData(nameof(Searches))]
     public void Everything_holds_whatever_happens(ulong offset, int seeds)
     {
         var first = offset + FirstSeed.New();

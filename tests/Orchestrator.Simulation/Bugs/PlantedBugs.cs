@@ -78,6 +78,10 @@ internal static class PlantedBugs
         Plant<LastNodeEmptied, FitNodes>("the last node is emptied", NodeStory.FirstSeed + 103),
         Plant<RestartNeedsServer, LonePrograms>("a crashed program waits for a server", NodeStory.FirstSeed + 1),
         Plant<ImageVolumesOverlooked, HarmlessMoves>("a move overlooks the volume of an image", MoveStory.FirstSeed),
+        Plant<ParallelismIgnored, Parallelism>("an update replaces all slots at once", 1),
+        Plant<OneCanaryMore, Canaries>("a version gets one canary too many", 1),
+        Plant<FailedUpdateGoesOn, UnreachedSlots>("a failed update goes on", ReleaseStory.FirstSeed),
+        Plant<BackOffNotAwaited, BackOff>("back-off does not grow", 1),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

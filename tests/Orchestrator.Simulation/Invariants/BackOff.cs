@@ -1,63 +1,118 @@
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 
 namespace Orchestrator.Simulation.Invariants;
 
-/// <summary>The back-off after failures grows up to a minute. A long enough run resets it, and so does a stop that was
-/// wanted.</summary>
+/// <summary>The time between the crashes of a program and its next starts doubles, up to a minute. A long run resets
+/// it, and so does a wanted stop. The containers tell how long a program has run.</summary>
 internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
 {
-    private const long LongestMs = 60_000, DefaultWindowMs = 30_000;
+    private const long SecondDelayMs = 200, LongestMs = 60_000, DefaultWindowMs = 30_000;
+
+    // The newest attempt of each version in each slot.
+    private readonly Dictionary<(string ServiceId, int Slot, ulong SpecRevision), Attempt> _newest = [];
+    private readonly Dictionary<string, Attempt> _attempts = [];
+
+    // An edit of the policy applies to running replicas, so the law takes the mildest one that a service has had.
+    private readonly Dictionary<string, HashSet<RestartPolicy>> _policies = [];
+
+    // The leader's clock minus the true time, for each change.
+    private readonly List<(long AtMs, long AheadMs)> _clocks = [];
 
     public override void Applied(ClusterState before, LogEntry entry)
     {
-        if (entry.Result.Refusal is not null)
+        if (entry.Result.Refusal is not null || entry.Change.NowMs == 0)
             return;
+        _clocks.Add((Cluster.Time.NowMs, entry.Change.NowMs - Cluster.Time.NowMs));
         foreach (var operation in entry.Change.Operations)
             if (operation.CreateReplica is { } created)
-                Check(before, entry, created);
+                Add(created, before, entry);
+            else if (_attempts.GetValueOrDefault(operation.SetDesired?.ReplicaId ?? "") is { } stopped)
+                stopped.IsCalledOff = true;
+            else if (_attempts.GetValueOrDefault(operation.OrphanReplica?.ReplicaId ?? "") is { } lost)
+                lost.IsCalledOff = true;
     }
 
-    private static long WindowOf(ServiceSpec spec) =>
-        spec.Restart is { WindowMs: > 0 } policy ? policy.WindowMs : DefaultWindowMs;
-
-    private void Check(ClusterState before, LogEntry entry, Replica created)
+    public override void Started(SimulatedMachine machine, Assignment assignment)
     {
-        if (created.NotBeforeMs - entry.Change.NowMs > LongestMs)
-            throw Violation($"{created.ServiceId}.{created.Slot} waits {created.NotBeforeMs - entry.Change.NowMs} ms");
-        // The change may also create the service, as for a run of a job. Its slots have no earlier replicas.
-        if (!before.Services.TryGetValue(created.ServiceId, out var service))
+        // A node that restarts a program without servers has its own delays, which `LonePrograms` checks.
+        if (_attempts.GetValueOrDefault(assignment.ReplicaId) is not { } attempt || attempt.Run is not null)
             return;
-        // Failures of another version do not count during a blue-green rollout. They do not count for a replica that
-        // waited for its image either, because a failed pull of the new version must not delay the old one. While the
-        // new version waits for its image, the old one can restart, and then only its own failures count.
-        var isCurrent = created.SpecRevision == entry.State.Services[created.ServiceId].SpecRevision;
-        // An earlier version may also have moved while the new one waited, and has then ended before it.
-        var all = before.ReplicasOf(created.ServiceId).Slot(created.Slot).All;
-        var ownEndMs = all.LastOrDefault(r => r.SpecRevision == created.SpecRevision)?.Observed?.FinishedMs ?? 0;
-        var last = all.Where(r => r.SpecRevision == created.SpecRevision || !(r.Observed?.FinishedMs is > 0 and var end
-                && end < ownEndMs && r.Desired == DesiredState.DesiredShutdown))
-            .LastOrDefault(r => r.SpecRevision == created.SpecRevision
-                || (isCurrent && r.Preparation is null && !service.HasNoTraffic()
-                    && !service.HasNoTraffic(r.SpecRevision)));
-        if (last is null || last.IsLive() || last.State() == ReplicaState.Orphaned || entry.Change.Operations.Any(o => o.OrphanReplica?.ReplicaId == last.Id))
+        attempt.Run = machine.Containers[assignment.ReplicaId];
+        if (attempt.Earlier?.Run?.EndedMs is not { } endedMs)
             return;
-        // During a blue-green rollout, the version with the traffic keeps its own restart policy.
-        var spec = service.HasNoTraffic() && created.SpecRevision != service.SpecRevision
-            ? service.VersionWithTraffic()?.Spec
-            ?? service.Spec : service.Spec;
-        // So does the last good version while it serves beside a failing one.
-        var window = isCurrent ? WindowOf(spec) : Math.Max(WindowOf(spec), WindowOf(created.Spec ?? service.Spec));
-        var ranMs = last.Observed.StartedMs > 0 ? last.Observed.FinishedMs - last.Observed.StartedMs : 0;
-        var most = last.Desired == DesiredState.DesiredShutdown ? 0 : ranMs >= window ? 1 : last.FailuresInRow + 1;
-        // A rollback in the same change returns to a version, which goes on with its own failures.
-        if (created.SpecRevision != service.SpecRevision && isCurrent
-            && all.LastOrDefault(r => r.SpecRevision == created.SpecRevision) is { } own)
-            most = Math.Max(most, own.FailuresInRow + 1);
-        if (created.FailuresInRow > most)
-            throw Violation($"{created.ServiceId}.{created.Slot} counts {created.FailuresInRow} failures in a row after {last.Id}, "
-                + $"which ran {ranMs} ms after {last.FailuresInRow}");
+        var policies = _policies[assignment.ServiceId];
+        var crashes = attempt.Before.TakeWhile(each => each.HasCrashedWithin(policies.Min(WindowOf))).Count();
+        var waitedMs = machine.BootMs - endedMs;
+        if (waitedMs + MeasureClockJump(endedMs) < policies.Min(policy => DelayOf(policy, crashes)))
+            throw Violation($"{assignment.ReplicaId} starts {waitedMs} ms after crash {crashes} in a row");
+    }
+
+    private static long WindowOf(RestartPolicy policy) => policy.WindowMs > 0 ? policy.WindowMs : DefaultWindowMs;
+
+    private static long DelayOf(RestartPolicy policy, int crashes) => crashes switch
+    {
+        0 => 0,
+        1 => policy.DelayMs,
+        2 when policy.DelayMs == 0 => SecondDelayMs,
+        _ => Math.Min(LongestMs, 2 * DelayOf(policy, crashes - 1)),
+    };
+
+    private long MeasureClockJump(long sinceMs)
+    {
+        var clocks = _clocks.Where(each => each.AtMs >= sinceMs).Select(each => each.AheadMs).DefaultIfEmpty().ToList();
+        return clocks.Max() - clocks.Min();
+    }
+
+    private void Add(Replica created, ClusterState before, LogEntry entry)
+    {
+        if (entry.State.Services.GetValueOrDefault(created.ServiceId) is not { } service)
+            return;
+        var policies = _policies[service.Id] = _policies.GetValueOrDefault(service.Id) ?? [];
+        policies.Add(service.Spec.Restart ?? new RestartPolicy());
+        policies.Add(service.SpecOf(created).Restart ?? new RestartPolicy());
+        var key = (created.ServiceId, created.Slot, created.SpecRevision);
+        var attempt = _newest[key] = _attempts[created.Id] = new Attempt(_newest.GetValueOrDefault(key));
+
+        var sinceLongRun = attempt.Before.TakeWhile(each => !each.HasEndedAfter(policies.Max(WindowOf))).Count();
+        var most = FollowsWantedStop(before, created) ? 0 : Math.Min(attempt.Before.Count(), sinceLongRun + 1);
+        var waitMs = created.NotBeforeMs - entry.Change.NowMs;
+        if (created.FailuresInRow > most || waitMs > policies.Max(policy => DelayOf(policy, most)))
+            throw Violation($"{created.Id} waits {waitMs} ms for {created.FailuresInRow} failures in a row, "
+                + $"although the machines have seen at most {most}");
+    }
+
+    private static bool FollowsWantedStop(ClusterState before, Replica created) =>
+        before.ReplicasOf(created.ServiceId).Slot(created.Slot).All
+            .Where(replica => replica.SpecRevision == created.SpecRevision).ToList() is [.., var last] own
+        && last.State() == ReplicaState.Shutdown && last.Desired == DesiredState.DesiredShutdown && last.RunningMs > 0
+        && !own.Exists(replica => replica.IsLive());
+
+    private sealed class Attempt(Attempt? earlier)
+    {
+        public Attempt? Earlier => earlier;
+
+        /// <summary>The earlier attempts, newest first.</summary>
+        public IEnumerable<Attempt> Before
+        {
+            get
+            {
+                for (var each = earlier; each is not null; each = each.Earlier)
+                    yield return each;
+            }
+        }
+
+        public SimulatedContainer? Run { get; set; }
+
+        /// <summary>True if the cluster has stopped the replica, or has lost it with its node.</summary>
+        public bool IsCalledOff { get; set; }
+
+        public bool HasCrashedWithin(long windowMs) =>
+            !IsCalledOff && Run is { IsToStop: false } && Run.EndedMs - Run.StartedMs < windowMs;
+
+        public bool HasEndedAfter(long windowMs) => !IsCalledOff && Run?.EndedMs - Run?.StartedMs >= windowMs;
     }
 }

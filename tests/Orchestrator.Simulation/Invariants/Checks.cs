@@ -54,6 +54,9 @@ internal sealed class Checks(SimulatedCluster cluster)
         new FitNodes(cluster),
         new LonePrograms(cluster),
         new HarmlessMoves(cluster),
+        new Parallelism(cluster),
+        new Canaries(cluster),
+        new UnreachedSlots(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

@@ -16,6 +16,10 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
 {
     private const long LagMs = 4000, DeadMs = 12_000, BusyMs = 8000;
 
+    // A restart waits for a hanging disk. The node is broken after the first half of this time, and is disconnected
+    // after the second.
+    private const long HangMs = 60_000;
+
     private readonly Dictionary<string, long> _lastBackendMs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _deadSinceMs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _busySinceMs = new(StringComparer.Ordinal);
@@ -109,9 +113,7 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
     private void CheckAlive(Replica backend, long now)
     {
         var machine = Cluster.Machine(backend.NodeId)!;
-        // A node that has begun to restart a program cannot go on while its disk hangs.
-        if (machine.Ailment?.Kind == AilmentKind.HangingDisk || (machine.IsOn
-            && machine.Containers.GetValueOrDefault(backend.Id) is { State: ContainerState.Running }))
+        if (machine.IsOn && machine.Containers.GetValueOrDefault(backend.Id) is { State: ContainerState.Running })
         {
             _deadSinceMs.Remove(backend.Id);
             return;
@@ -119,6 +121,7 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
         var since = _deadSinceMs[backend.Id] = _deadSinceMs.GetValueOrDefault(backend.Id, now);
         // The last backends of a service stay until their node is down, which takes longest if others reach it.
         var limitMs = Cluster.Log.Newest.Nodes[backend.NodeId].IsSilent() ? DeadMs + 3 * Cluster.Limits.DownMs : DeadMs;
+        limitMs += machine.Ailment?.Kind == AilmentKind.HangingDisk ? HangMs : 0;
         if (now - since > limitMs && IsQuiet(limitMs))
             throw Violation($"{backend.Id} on {backend.NodeId} is dead for {now - since} ms and still a backend");
     }

@@ -43,7 +43,7 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
         _cuts.TryGetValue(name, out var cut) && Cluster.Time.NowMs - cut.LastMs <= CalmMs ? cut.FirstMs : null;
 
     private bool IsCutOff(SimulatedMachine machine) => machine.Agent is not { IsPaused: false }
-        || Cluster.Log.Newest.Nodes.GetValueOrDefault(machine.Name)?.Condition is { GivenUp: true }
+        || (machine.Ailment is { BreaksDisk: true } broken && Cluster.Time.NowMs >= broken.KnownMs)
         || Cluster.Log.SlowMs > 0 || Cluster.Log.SteadySinceMs is null
         || Cluster.Log.Leader is not { IsRunning: true } leader
         || !Cluster.Network.ReachBoth(machine.Name, leader.Name);

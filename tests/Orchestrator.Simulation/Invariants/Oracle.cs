@@ -17,24 +17,26 @@ internal static class Oracle
     }
 
     /// <summary>Returns whether the node can take one more replica of this spec.</summary>
-    public static bool Fits(ClusterState state, ServiceSpec spec, Node node)
+    /// <param name="waiting">Replicas without a node, whose reservations count as taken.</param>
+    public static bool Fits(ClusterState state, ServiceSpec spec, Node node, IEnumerable<Replica>? waiting = null)
     {
         var live = state.ReplicasOn(node.Id).All.Values.Where(r => r.IsLive()).ToList();
+        var taken = live.Concat(waiting ?? []).Select(r => r.Spec.Reservations ?? new Resources()).ToList();
         var asked = spec.Reservations ?? new();
         return node.Status == NodeStatus.NodeReady && !node.IsDraining() && Allows(spec, node)
-            && (asked.NanoCpus == 0 || live.Sum(r => r.Spec.Reservations?.NanoCpus ?? 0) + asked.NanoCpus <= node.Description.NanoCpus)
-            && (asked.MemoryBytes == 0 || live.Sum(r => r.Spec.Reservations?.MemoryBytes ?? 0) + asked.MemoryBytes <= node.Description.MemoryBytes)
+            && (asked.NanoCpus == 0 || taken.Sum(r => r.NanoCpus) + asked.NanoCpus <= node.Description.NanoCpus)
+            && (asked.MemoryBytes == 0 || taken.Sum(r => r.MemoryBytes) + asked.MemoryBytes
+                <= node.Description.MemoryBytes)
             && !spec.Ports.Where(p => p.Mode == PortMode.Host)
                 .Any(p => live.Any(r => r.Spec.Ports.Any(q => q.Published == p.Published)));
     }
 
-    /// <summary>Returns whether another service waits with a reservation, and has the data of that slot on the node.
-    /// </summary>
-    public static bool KeepsRoom(ClusterState state, Service service, Node node) =>
+    /// <summary>Returns the waiting replicas of other services that have the data of their slots on the node.</summary>
+    public static IEnumerable<Replica> FindKeptRoom(ClusterState state, Service service, Node node) =>
         state.Volumes.Values.SelectMany(volume => volume.Copies).Where(copy => copy.NodeId == node.Id)
             .SelectMany(copy => copy.Users).Where(user => user.ServiceId != service.Id)
             .SelectMany(user => state.ReplicasOf(user.ServiceId).Slot(user.Slot).All)
-            .Any(replica => replica.IsLive() && !replica.IsPlaced() && replica.Spec.Reservations is not null);
+            .Where(replica => replica.IsLive() && !replica.IsPlaced()).DistinctBy(r => (r.ServiceId, r.Slot));
 
     /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
     /// that the service does not use yet. A copy that another service still has comes first.</summary>

@@ -20,14 +20,15 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         foreach (var service in state.Services.Values.Where(s => s.Run is null))
             if (service.Removing)
                 yield return $"{service.Id} is still being removed";
-            else if (!service.Spec.HasStandby() && !Oracle.IsBlocked(state, service))
+            else if (!service.Spec.HasStandby())
                 foreach (var wrong in Wrong(state, service))
                     yield return wrong;
     }
 
     private IEnumerable<string> Wrong(ClusterState state, Service service)
     {
-        var slots = AskedSlots.Of(state, service).All.Select(number => (Number: number, Why: Why(state, service, number))).ToList();
+        var slots = AskedSlots.Of(state, service).All
+            .Select(number => (Number: number, Why: Why(state, AsItGoesOn(state, service, number), number))).ToList();
         // An update stops when one slot is in trouble, so the others keep the old version. A blue-green rollout then
         // keeps both versions.
         var stopped = slots.Any(s => s.Why == "");
@@ -35,6 +36,20 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             if (why is { Length: > 0 } && !(stopped && (service.HasNoTraffic() || HasReadyTwin(state, service, number)))
                 && !(stopped && Serving(state, service, number) is { } old && old.SpecRevision != service.SpecRevision))
                 yield return $"{service.Id}.{number} ({service.Spec.Container.Image}): {why}";
+    }
+
+    // While no node meets new constraints, each slot must go on with its version under the former ones.
+    private static Service AsItGoesOn(ClusterState state, Service service, int number)
+    {
+        var all = state.ReplicasOf(service.Id).Slot(number).All;
+        if (!Oracle.IsBlocked(state, service) || all.MaxBy(r => (r.IsServing(), r.CreatedRevision)) is not { } last)
+            return service;
+        var former = new ServiceSpec(service.SpecOf(last));
+        former.Constraints.Clear();
+        former.Constraints.Add(service.FormerConstraints.All);
+        var hasRun = state.ReplicasOf(service.Id).All.Any(replica => replica.RunningMs > 0);
+        return hasRun && service.Spec.Job is null && state.Nodes.Values.Any(node => Oracle.Allows(former, node))
+            ? new Service(service) { Spec = former, SpecRevision = last.SpecRevision } : service;
     }
 
     // New limits reach the slots in turn, as an update does.
@@ -80,7 +95,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         return all.Count == 0 ? "nothing"
             : Excuse(state, service, all.Find(r => r.IsPreparing() || r.HasNoPlace())
             ?? all.OrderBy(r => service.Rollout.WithoutTraffic.Contains(r.SpecRevision) ? 0 : 1).Last())
-            ?? string.Join(", ", all.Select(Describe));
+            ?? string.Join(", ", all.Select(LastState.Describe));
     }
 
     // The long default of the lease outlasts a run. It costs nothing only if no other node could take the slot.
@@ -112,9 +127,9 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         if (reason == ReplicaReason.NoNode && AwaitsReboot(state, service, newest.Slot))
             return "";
         if (reason == ReplicaReason.NoNode)
-            return state.Nodes.Values.Where(n => !Oracle.KeepsRoom(state, service, n))
+            return state.Nodes.Values
                 .FirstOrDefault(n => MayHave(service, newest.Slot, n)
-                    && Oracle.Fits(state, Asked(service, newest), n)
+                    && Oracle.Fits(state, Asked(service, newest), n, Oracle.FindKeptRoom(state, service, n))
                     && Oracle.HasData(state, service, newest.Spec, newest.Slot, n))
                 is { } node ? $"says '{message}', but {node.Id} has room" : "";
         if (reason is ReplicaReason.Dependency or ReplicaReason.RoomIsMade)
@@ -124,8 +139,10 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         // An update that waits for a dependency gives no reason.
         if (service.Spec.DependsOn.Count > 0 && newest.IsServing() && newest.SpecRevision != service.SpecRevision)
             return "";
-        // A program that cannot run well may be in any state, and the other slots wait until it has proved itself.
-        return new[] { service.Spec, newest.Spec }.Any(s => SimulatedProgram.KindOf(s.Container.Image) != SimulatedProgram.Good) ? "" : null;
+        // A slot with a program that cannot run well may be in any state. Other slots keep their old version.
+        return state.ReplicasOf(service.Id).Slot(newest.Slot).All
+            .Where(replica => replica == newest || replica.SpecRevision == service.SpecRevision)
+            .Any(replica => SimulatedProgram.KindOf(replica.Spec.Container.Image) != SimulatedProgram.Good) ? "" : null;
     }
 
     // A replica of an earlier version may wait to be placed again. The constraints of the service's newest spec apply
@@ -137,7 +154,4 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         spec.Constraints.Add(service.Spec.Constraints);
         return spec;
     }
-
-    private static string Describe(Replica r) =>
-        $"{r.Id} {r.Desired} {r.State()} {r.Observed.Health} on '{r.NodeId}' of {r.SpecRevision} '{r.Message}' '{r.Observed.Message}'";
 }

@@ -90,10 +90,9 @@ internal sealed class TrueVerdicts(SimulatedCluster cluster) : Invariant(cluster
                 .MaxBy(replica => replica.CreatedRevision) is { } last
             && last.SpecRevision == service.SpecRevision && last.State() == ReplicaState.Complete);
 
-    // A server may end with 0. That is up for an apply, which must warn of it if clients come to the service.
+    // A server may end with 0. That is up for an apply, which must then warn of the outage.
     private static bool IsWarnedOf(Service service, Verdict verdict) =>
-        (service.Stack != ReleaseStory.Stack && service.Spec.Ports.Count + service.Spec.Http.Count == 0)
-        || verdict.Warnings.Any(warning => warning.StartsWith($"{service.Id} is down", StringComparison.Ordinal));
+        verdict.Warnings.Any(warning => warning.StartsWith($"{service.Id} is down", StringComparison.Ordinal));
 
     private string? FindOutage(ClusterState state, Service service) =>
         Cluster.Rules.Findings(state, Cluster.Time.NowMs + _clocks[^1].AheadMs)

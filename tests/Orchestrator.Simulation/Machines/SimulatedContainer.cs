@@ -46,6 +46,12 @@ internal sealed class SimulatedContainer : IContainer
 
     public Task<ContainerExit> Ended => _ended.Task;
 
+    /// <summary>The time since boot, which no wrong clock changes.</summary>
+    public long? StartedMs { get; private set; }
+
+    /// <inheritdoc cref="StartedMs"/>
+    public long? EndedMs { get; private set; }
+
     public bool IsFrozen => false;
 
     public int Freezes => 0;
@@ -113,6 +119,7 @@ internal sealed class SimulatedContainer : IContainer
             StartedAtUnixMs = _machine.WallMs,
             Process = new(1, (ulong)_machine.BootMs / 10),
         };
+        StartedMs = _machine.BootMs;
         _listensMs = _machine.BootMs + SimulatedProgram.ListensAfterMs(Image);
         _started.SetResult();
     }
@@ -121,7 +128,7 @@ internal sealed class SimulatedContainer : IContainer
     /// <param name="lingersMs">The time for which some processes of the container continue.</param>
     public void NoteEnd(ContainerExit exit, int lingersMs = 0)
     {
-        _lastProcessMs = _machine.BootMs + lingersMs;
+        (EndedMs, _lastProcessMs) = (_machine.BootMs, _machine.BootMs + lingersMs);
         Record = Record with { State = ContainerState.Ended, Exit = exit };
         _started.TrySetResult();
         _ended.SetResult(exit);

@@ -42,6 +42,8 @@ internal static class SimulationRun
         {
             failure = $"crash: {crash}";
         }
+        if (failure is not null && traces)
+            LastState.Write(cluster.Trace, cluster.Log.Newest);
         return new(seed, failure, cluster.Log.Entries.Count, cluster.Time.NowMs, calmMs, cluster.Trace.Lines);
     }
 

@@ -8,19 +8,25 @@ internal static class Sweep
 {
     /// <summary>Returns the outcomes, ordered by seed. If <paramref name="stopsAtFailure"/> is set, no new seed begins
     /// after a failure, not even a lower one.</summary>
-    public static IReadOnlyList<Outcome> Of(ulong first, int count, Func<Rules> rules, bool stopsAtFailure)
+    public static IReadOnlyList<Outcome> Of(IReadOnlyList<ulong> seeds, Func<Rules> rules, bool stopsAtFailure)
     {
         var outcomes = new ConcurrentBag<Outcome>();
         // Without this limit, the thread pool would start more and more seeds at once, and each would take longer.
-        Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
+        Parallel.For(0, seeds.Count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
         {
-            var outcome = SimulationRun.Of(first + (ulong)i, rules(), traces: false);
+            var outcome = SimulationRun.Of(seeds[i], rules(), traces: false);
             outcomes.Add(outcome);
             if (stopsAtFailure && outcome.Failure is not null)
                 loop.Stop();
         });
         return [.. outcomes.OrderBy(o => o.Seed)];
     }
+
+    public static IReadOnlyList<Outcome> Of(ulong first, int count, Func<Rules> rules, bool stopsAtFailure) =>
+        Of(From(first, count), rules, stopsAtFailure);
+
+    public static IReadOnlyList<ulong> From(ulong first, int count) =>
+        [.. Enumerable.Range(0, count).Select(index => first + (ulong)index)];
 
     /// <summary>Returns the command that runs these seeds again.</summary>
     public static string Repeat(ulong first, int count) => string.Create(CultureInfo.InvariantCulture, $"the same seeds again: make sim SEEDS={count} FIRST={first}");
