@@ -44,12 +44,6 @@ public static class RolloutStates
     /// it.</summary>
     public static bool IsRollback(this Service service) => service.Rollout is { RolledBack: > 0 };
 
-    /// <summary>Returns the version that the cluster has just rolled back by itself, unless an undo has followed.
-    /// </summary>
-    public static ServiceVersion? FindRolledBackVersion(this Service service) =>
-        service.History is [.., { Message.Length: > 0, Undone: false } left]
-        && service.Rollout?.RolledBack == left.Version ? left : null;
-
     /// <summary>Returns the reason to refuse a command for another version than the present one, or null.</summary>
     /// <param name="expected">The spec revision that the user has read, or 0 for any.</param>
     public static string? FindOtherVersion(this Service service, ulong expected) =>

@@ -33,9 +33,7 @@ internal static class StackCommands
             var history = await session.Api.ListAppliesAsync(request, cancellationToken: stop);
             var table = new Table("APPLY", "TIME", "USER", "CHANGES");
             foreach (var apply in history.Applies)
-                table.Add(
-                    $"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Origin is { } origin
-                        ? apply.Changes.Prepend(GitRuns.Describe(origin.Commit)) : apply.Changes));
+                table.Add($"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", Describe(apply)));
             var code = session.Show(() => JsonOutput.List(history.Applies, JsonOutput.Of), () => table);
             if (history.LaterChanges.Count > 0)
                 session.Warn(
@@ -45,6 +43,18 @@ internal static class StackCommands
                 ]);
             return code;
         });
+    }
+
+    private static IEnumerable<string> Describe(StackApply apply)
+    {
+        if (apply.Origin is { } origin)
+            yield return GitRuns.Describe(origin.Commit);
+        foreach (var change in apply.Changes)
+            yield return change;
+        if (apply.Rollback)
+            yield return "(rollback)";
+        if (apply.Failed)
+            yield return "(failed)";
     }
 
     private static Command Rollback(Shell shell)

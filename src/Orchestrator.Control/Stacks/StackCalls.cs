@@ -111,7 +111,9 @@ internal sealed class StackCalls(
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, consent) = (store.State, new Consent(request.Accept, request.Asks));
-        var apply = FindTarget(state, request);
+        var target = EarlierApplies.Choose(state, AppliesOf(state, request.Stack), request.Number);
+        var apply = target.Apply
+            ?? throw (target.NeedsChoice ? Refusals.Precondition(target.Obstacle) : Refusals.NotFound(target.Obstacle));
         var plan = new WayBack(state, apply) { OpensRoutes = request.OpensRoutes }.Plan();
         var stack = ResolveReturn(state, apply, plan, caller) with { Consent = consent };
         return await CommitAsync(stack, request.RequestId, caller, cancellation);
@@ -164,14 +166,11 @@ internal sealed class StackCalls(
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
-        var history = new StackHistory
+        return new StackHistory
         {
-            Applies = { EarlierApplies.Describe(applies) },
+            Applies = { EarlierApplies.Describe(state, applies) },
             LaterChanges = { EarlierApplies.DescribeSince(state, applies[^1]) },
         };
-        foreach (var (shown, stored) in history.Applies.Zip(applies))
-            shown.Warnings.Add(EarlierApplies.FindRolledBack(state, stored));
-        return history;
     }
 
     public Confinement Confine(Caller caller, ClusterState state) => resolver.Confine(caller, state);
@@ -236,25 +235,6 @@ internal sealed class StackCalls(
         Confine(caller, stack.State).CheckStart(service.Id);
         var restart = new SteerRollout { ServiceId = service.Id, Verb = RolloutVerb.RolloutRestart };
         return new Operation { SteerRollout = restart };
-    }
-
-    private static StackApply FindTarget(ClusterState state, RevertStackRequest request)
-    {
-        var (applies, history) = (AppliesOf(state, request.Stack), $"`orc stack history {request.Stack}`");
-        if (request.Number != 0)
-            return applies.LastOrDefault(apply => apply.Number == request.Number) ?? throw Refusals.NotFound(
-                $"stack {request.Stack} has no apply {request.Number}; {history} lists those that are kept");
-        var target = EarlierApplies.FindLastUp(state, applies) ?? EarlierApplies.FindWhileDown(state, applies);
-        var failed = applies.SkipLast(1).LastOrDefault(apply => EarlierApplies.HasFailed(state, apply));
-        var isBack = failed is not null && failed.Number == applies[^2].Number && failed != target
-            && applies.Any(apply => apply.Number < failed.Number && apply.Spec.Equals(applies[^1].Spec));
-        if (failed is null || (target is not null && !isBack))
-            return target ?? throw Refusals.NotFound(
-                $"stack {request.Stack} has no earlier apply; {history} lists those that are kept");
-        var problem = isBack ? "was rolled back already" : "has no earlier apply that was up";
-        throw Refusals.Precondition(
-            $"apply {failed.Number} has failed, and stack {request.Stack} {problem}; choose an apply from {history}, "
-            + "and name it with --to");
     }
 
     private static PutStack PutOf(ResolvedStack stack, Caller caller)

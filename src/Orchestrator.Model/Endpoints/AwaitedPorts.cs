@@ -48,7 +48,7 @@ public static class AwaitedPorts
 
     private static IEnumerable<Replica> FindWitnesses(ClusterState state, Service service, Replica replica)
     {
-        var replaced = service.IsUnderWay() ? service.History.LastOrDefault(version => version.Good) : null;
+        var replaced = service.IsUnderWay() ? service.LastWorking() : null;
         return state.ReplicasOf(service.Id).All.Take(MaxWitnesses).Where(other => other.Observed?.OpenPorts.Count > 0
             && (other.IsLive() || other.SpecRevision == replica.SpecRevision
                 || other.SpecRevision == replaced?.SpecRevision));

@@ -20,7 +20,7 @@ public static class RolloutReports
 
     public static RolloutReport Of(ClusterState state, Service service, VersionRequests requests)
     {
-        var usual = service.History.LastOrDefault(version => version.Good) ?? service.History.LastOrDefault();
+        var usual = service.LastWorking() ?? service.History.LastOrDefault();
         var report = new RolloutReport
         {
             SpecRevision = service.SpecRevision, Present = TrafficOf(service.Version, service.SpecRevision),
@@ -76,8 +76,8 @@ public static class RolloutReports
     private static EarlierVersion Describe(
         ClusterState state, Service service, ServiceVersion old, ServiceVersion? usual) => new EarlierVersion
         {
-            Version = old.Version, Image = old.Spec.Container.Image, ReplacedMs = old.ReplacedMs, Good = old.Good,
-            Usual = old.Version == usual?.Version,
+            Version = old.Version, Image = old.Spec.Container.Image, ReplacedMs = old.ReplacedMs,
+            Good = old.HasWorked(), Usual = old.Version == usual?.Version,
             Changes =
             {
                 ServiceFields.Differences(service.Spec, state.Accounts.DemandsOn(service.Stack)

@@ -14,7 +14,7 @@ public static class UpdateRecords
     public static bool IsUpdating(Service service) =>
         service.UpdateRecord?.Updates is [.., var last] && last.Digest == service.Spec.Container.ImageDigest
         && service.IsUnderWay() && !service.IsRollback()
-        && service.History.LastOrDefault(version => version.Good)?.Spec.Container.ImageDigest != last.Digest;
+        && service.LastWorking()?.Spec.Container.ImageDigest != last.Digest;
 
     public static RejectedImage? FindRejected(Service service, string digest) =>
         service.UpdateRecord?.Rejected.FirstOrDefault(rejected => rejected.Digest == digest);

@@ -45,7 +45,7 @@ public static class PrivateFiles
     /// deployer's unfinished update replaces need none, because that version would otherwise still run.</summary>
     public static ServiceSpec ForReturn(Service service, ServiceSpec earlier)
     {
-        var ran = service.History.LastOrDefault(version => version.Good);
+        var ran = service.LastWorking();
         if (service.Rollout is not { Confined: true, RolledBack: 0, State: not RolloutState.RolloutComplete }
             || ran?.Spec.Container.Equals(earlier.Container) != true)
             return earlier;

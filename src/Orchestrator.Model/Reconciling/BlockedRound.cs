@@ -15,11 +15,8 @@ internal static class BlockedRound
     {
         var asked = AskedSlots.Of(round.State, service);
         var rollout = new RolloutProgress(round, service, asked, [], FormerConstraints.Describe(service.Spec));
-        if (rollout.ReasonToRollBack() is { } reason)
-        {
-            Reconciler.ReconcileService(round, round.RollBack(service, reason), isRolledBack: true);
+        if (rollout.TryRollBack())
             return;
-        }
         new ServiceRound(round, standIn, round.State.ReplicasOf(service.Id), isAnotherVersion: true).Run();
         rollout.Report([], waitsFor: null);
     }

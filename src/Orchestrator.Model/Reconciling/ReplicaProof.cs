@@ -10,7 +10,7 @@ internal sealed class ReplicaProof(Round round, Service service)
     private const long StepMs = RunStates.MinWorkMs, WatchMs = 5000;
 
     // A first version has nothing to protect, and a good one has been watched before.
-    private bool NeedsWatch => service is { History.Count: > 0, Rollout.Good: false };
+    private bool NeedsWatch => service is { History.Count: > 0, Rollout: not null } && !service.WasGoodBefore();
 
     /// <summary>Returns whether the rollout may go on to the next slot.</summary>
     public bool IsProven(Replica replica) => replica.RunningMs > 0 && round.IsPast(ProvenMs(replica));

@@ -1,10 +1,7 @@
 using System.Globalization;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Images;
-using Orchestrator.Model.Policies;
-using Orchestrator.Model.Routes;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
@@ -86,15 +83,18 @@ internal sealed class RolloutProgress
 
     private long Deadline => _policy.ProgressDeadlineMs > 0 ? _policy.ProgressDeadlineMs : DeadlineMs;
 
-    /// <summary>Returns the reason to roll back the service, or null if the rollout may continue.</summary>
-    public string? ReasonToRollBack() =>
-        IsJudged && (IsHalted || IsLate) && _policy.FailureAction == FailureAction.Rollback && !_service.IsRollback()
-        && Rollouts.LastGood(_service) is { } good && Obstacle(good) is null
-            ? string.Join("; ", FindKeptGuards(good).Prepend(Reason(_troubled)))
-            : null;
+    private bool WantsRollback => _policy.FailureAction == FailureAction.Rollback && !_service.IsRollback();
 
-    private IEnumerable<string> FindKeptGuards(ServiceVersion good) =>
-        RouteGuards.DescribeKept(good.Spec, ReturnedSpecs.Of(_service.Spec, good.Spec, _round.State.FormatLevel));
+    /// <summary>Rolls the service back if its version has failed, and then reconciles the earlier version.</summary>
+    public bool TryRollBack()
+    {
+        if (!IsJudged || !(IsHalted || IsLate) || !WantsRollback
+            || WayBack.Plan(_round.State, _service) is not { } way || FindObstacle(way) is not null)
+            return false;
+        var earlier = _round.RollBack(way, string.Join("; ", way.Notes.Prepend(Reason(_troubled))));
+        Reconciler.ReconcileService(_round, earlier, isRolledBack: true);
+        return true;
+    }
 
     /// <summary>Returns whether a replica of the current spec failed in this slot. The result is false again when a
     /// later one has run long enough to count as stable (<see cref="IsProven"/>).</summary>
@@ -194,12 +194,8 @@ internal sealed class RolloutProgress
                 + $"room for both: {waiting.Message}")
             : "";
 
-    private string WhyNotBack()
-    {
-        if (_policy.FailureAction != FailureAction.Rollback || _service.IsRollback())
-            return "";
-        return Rollouts.LastGood(_service) is { } good ? $"; not rolled back: {Obstacle(good)}" : "; not rolled back: no earlier version was ever complete";
-    }
+    private string WhyNotBack() => !WantsRollback ? "" : "; not rolled back: "
+        + (WayBack.Plan(_round.State, _service) is { } way ? FindObstacle(way) : "no earlier version was ever complete");
 
     // Returns whether only some slots, the canaries, may run the new version for now. This ends with the rollout, so
     // slots that are added later run the current version, too.
@@ -216,19 +212,8 @@ internal sealed class RolloutProgress
     private bool HasBegun(SlotView view) =>
         (view.Up.Count == 0 && view.Going.Count > 0) || (Newest(view) is { } newest && IsCurrent(newest));
 
-    private string? Obstacle(ServiceVersion good) =>
-        Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
-        ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good)
-        ?? MountChecks.FindObstacle(_round.State, _service, good.Spec) ?? FindDowngrade(good)
-        ?? (IsLate ? null : RestartedDependencies.FindExcuse(_round.State, _service));
-
-    private string? FindDowngrade(ServiceVersion good) => !DataGuards.WouldDowngrade(_round.State, _service, good.Spec)
-        ? null : $"version {_service.Version} has served on its data; `orc rollback {_service.Id}` lets you decide";
-
-    private string? MissingPermit(ServiceVersion good) =>
-        _service.Rollout is { Confined: true }
-        && StackNeeds.FindUnpermitted(_round.State, _service, good.Spec) is { } need
-            ? $"in version {good.Version}, {need.Explain(_service.Stack)}" : null;
+    private string? FindObstacle(ServiceReturn way) =>
+        way.FindObstacle() ?? (IsLate ? null : RestartedDependencies.FindExcuse(_round.State, _service));
 
     /// <summary>Returns whether the rollout is complete. Then every slot has exactly one replica, which serves and has
     /// been watched, or has done its work. Slots that are not in <paramref name="views"/> need no work from the

@@ -3,6 +3,7 @@ using Orchestrator.Model.Placement;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -109,12 +110,12 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     /// <summary>Plans the rollback of the service to the last version whose rollout was completed.</summary>
     /// <returns>The service as it is afterwards, for further decisions.</returns>
-    public Service RollBack(Service service, string reason)
+    public Service RollBack(ServiceReturn way, string reason)
     {
-        var rollback = DataGuards.RollBack(state, service, reason);
+        var (service, rollback) = (way.Service, way.ToOperation(reason));
         _operations.Add(new Operation { SetRollout = rollback });
         var next = service.Clone();
-        Rollouts.Return(next, Rollouts.LastGood(next)!, reason, nowMs, state.FormatLevel);
+        Rollouts.Return(next, way.Target, reason, nowMs, state.FormatLevel);
         next.Rollout.Skipped = rollback.SkippedJobs.Contains(service.Id);
         _rolledBack[service.Id] = next.SpecRevision;
         return next;

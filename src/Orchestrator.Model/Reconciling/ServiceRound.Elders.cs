@@ -35,7 +35,7 @@ internal sealed partial class ServiceRound
 
     private Replica? FindElder(SlotView view)
     {
-        var last = view.All.LastOrDefault(r => !IsCurrent(r) && r.IsPlaced() && service.VersionOf(r)?.Good == true);
+        var last = view.All.LastOrDefault(r => !IsCurrent(r) && r.IsPlaced() && service.VersionOf(r).HasWorked());
         if (last is null || last.Spec.Mode != service.Spec.Mode || service.Spec.Job is not null
             || last.Spec.IsFenced() || !MeetsDemands(last) || IsGivenUp(last))
             return null;

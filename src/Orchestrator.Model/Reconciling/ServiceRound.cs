@@ -47,11 +47,8 @@ internal sealed partial class ServiceRound(
         HideTwins();
         _rollout = new(round, service, _asked, _views);
         _groups = new SlotGroups(round.State, service, _moves);
-        if (_rollout.ReasonToRollBack() is { } reason)
-        {
-            Reconciler.ReconcileService(round, round.RollBack(service, reason), isRolledBack: true);
+        if (_rollout.TryRollBack())
             return null;
-        }
         var left = Unsettled.Where(slot => !_asked.Contains(slot)).Sum(slot => Retire(View(slot)));
         if (service.Removing && left == 0)
             round.Reap(service);
@@ -336,7 +333,7 @@ internal sealed partial class ServiceRound(
             ? source : null;
 
     private bool HasFailedVersion(Replica replica) => service.IsRollback() && !service.IsUnderWay()
-        && service.History.Any(version => version.SpecRevision == replica.SpecRevision && version.Message.Length > 0);
+        && service.VersionOf(replica) is { } version && Versions.FateOf(version) == Fate.Failed;
 
     private bool MeetsDemands(Replica replica) =>
         round.State.Accounts.DemandsOn(service.Stack).AreMetBy(ReplicaLimits.SpecFor(round.State, service, replica));

@@ -26,7 +26,7 @@ internal sealed class SlotGroups(ClusterState state, Service service, Moves move
     /// <summary>Sorts replicas that could fill the slot. If it has more than one, it should keep the first in this
     /// order.</summary>
     public IEnumerable<Replica> InOrder(IEnumerable<Replica> alike) =>
-        alike.OrderByDescending(r => r.IsServing()).ThenByDescending(r => service.VersionOf(r)?.Good == true)
+        alike.OrderByDescending(r => r.IsServing()).ThenByDescending(r => service.VersionOf(r).HasWorked())
             .ThenBy(r => r.FailuresInRow > 0).ThenBy(moves.MustLeave).ThenByDescending(r => r.State())
             .ThenByDescending(IsConfirmed);
 

@@ -35,7 +35,7 @@ internal static class StartCondition
 
     // A version that has run before must be able to return, even if its migration refuses the newer schema.
     private static bool IsExcused(ClusterState state, Service service, Dependency dependency) =>
-        service.IsRollback() && service.Rollout.Good && FindFailingJob(state, service, [dependency]) is not null;
+        service.IsRollback() && service.WasGoodBefore() && FindFailingJob(state, service, [dependency]) is not null;
 
     private static string? FindFailingJob(ClusterState state, Service service, IEnumerable<Dependency> dependencies) =>
         (from dependency in dependencies

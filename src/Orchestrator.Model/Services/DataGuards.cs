@@ -8,20 +8,16 @@ namespace Orchestrator.Model.Services;
 /// that a later one has served. The cluster does neither by itself, and asks a person.</summary>
 internal static class DataGuards
 {
-    /// <summary>Returns the operation by which the cluster takes back the version of one service.</summary>
-    public static SetRollout RollBack(ClusterState state, Service service, string reason)
+    /// <summary>Returns the ids of the jobs that must not run when the cluster takes back the version of a service.
+    /// </summary>
+    public static IEnumerable<string> FindSkippedJobs(ClusterState state, Service service)
     {
         var steps = StartSteps.Of(service.Spec)
             .Select(name => state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, name))).OfType<Service>()
             .Where(step => step.SpecRevision == service.SpecRevision
                 && ReplicasOf(state, step).Any(replica => replica.State() == ReplicaState.Complete));
-        var jobs = steps.Prepend(service)
-            .Where(job => state.FormatLevel >= FormatLevel.Sixth && WouldRunJob(state, job));
-        return new SetRollout
-        {
-            ServiceId = service.Id, SpecRevision = service.SpecRevision, Message = reason, RollsBack = true,
-            SkippedJobs = { jobs.Select(job => job.Id) },
-        };
+        return steps.Prepend(service)
+            .Where(job => state.FormatLevel >= FormatLevel.Sixth && WouldRunJob(state, job)).Select(job => job.Id);
     }
 
     /// <summary>Returns whether another version of the service would do its work again, although its file does not
@@ -39,12 +35,12 @@ internal static class DataGuards
     /// <summary>Returns whether the earlier spec has another program for data that this version has served, although
     /// its file does not allow that.</summary>
     public static bool WouldDowngrade(ClusterState state, Service service, ServiceSpec earlier) =>
-        IsGuardedProgram(state, service, earlier) && HasServed(state, service);
+        IsGuardedProgram(state, service, earlier) && MayHaveChangedData(state, service);
 
     /// <summary>The same, but also true while the version starts, because it may be converting its data.</summary>
     public static bool MayDowngrade(ClusterState state, Service service, ServiceSpec earlier) =>
         IsGuardedProgram(state, service, earlier)
-        && (HasServed(state, service) || ReplicasOf(state, service).Any(replica => replica.RunningMs > 0));
+        && (MayHaveChangedData(state, service) || ReplicasOf(state, service).Any(replica => replica.RunningMs > 0));
 
     private static bool IsGuardedJob(ServiceSpec spec) =>
         spec.IsJob() && !spec.IsScheduled() && spec.Rollback?.RunsAgain != true;
@@ -54,10 +50,9 @@ internal static class DataGuards
         && SpecDifference.PinnedImage(service.Spec.Container) != SpecDifference.PinnedImage(earlier.Container)
         && !ReplicaLimits.RunsToItsEnd(state, service) && !PreviewNames.IsPreview(service.Stack);
 
-    // A program that crashes at each start also runs for a moment.
-    private static bool HasServed(ClusterState state, Service service) =>
-        !service.IsUnderWay() || service.Rollout.Good || ReplicasOf(state, service).Any(replica =>
-            replica.Observed.Health == Health.Healthy || (replica.IsServing() && replica.FailuresInRow == 0));
+    // A failed version that has no replicas left may have served before.
+    private static bool MayHaveChangedData(ClusterState state, Service service) => !service.IsUnderWay()
+        || Versions.FateOf(service, state.ReplicasOf(service.Id).All) is Fate.HasServed or Fate.Good;
 
     private static IEnumerable<Replica> ReplicasOf(ClusterState state, Service service) =>
         state.ReplicasOf(service.Id).All.Where(replica => replica.SpecRevision == service.SpecRevision);

@@ -69,7 +69,7 @@ internal static class Rollouts
         service.Version = to.Version;
         service.Rollout = new()
         {
-            StartedMs = nowMs, RolledBack = from, Message = message, Good = to.Good,
+            StartedMs = nowMs, RolledBack = from, Message = message, Good = to.HasWorked(),
             WithoutTraffic = { withoutTraffic }
         };
         CronTimes.Renew(service, cron, nowMs, level);
@@ -79,7 +79,7 @@ internal static class Rollouts
     public static void ReturnIfUnfinished(Draft draft, string stack, ServiceSpec spec)
     {
         if (draft.Service(ServiceIds.Of(stack, spec.Name)) is not { Removing: false, Spec.Job: null } service
-            || !service.IsUnderWay() || LastGood(service) is not { } good
+            || !service.IsUnderWay() || service.LastGood() is not { } good
             || SpecDifference.ReplacesReplicas(good.Spec, spec) || !SpecDifference.ReplacesReplicas(service.Spec, spec))
             return;
         var next = service.Clone();
@@ -116,8 +116,6 @@ internal static class Rollouts
         network(NetworkNames.IdOf(service.Stack, attachment)) is { } on
             ? VirtualIps.Choose(service, attachment, on, service.VirtualIps.GetValueOrDefault(on.Id), others).Refusal : null;
 
-    public static ServiceVersion? LastGood(Service service) => service.History.LastOrDefault(v => v.Good && !v.Undone);
-
     /// <summary>Marks the versions that the services of a stack had before it returned to an earlier apply. A version
     /// that was complete once needs no promotion.</summary>
     public static void NoteUndone(Draft draft, IEnumerable<Service> before)
@@ -127,7 +125,7 @@ internal static class Rollouts
             {
                 left.Undone = true;
                 next.Rollout.Promoted |= next.History.Any(
-                    version => version.Good && !SpecDifference.ReplacesReplicas(version.Spec, next.Spec));
+                    version => version.HasWorked() && !SpecDifference.ReplacesReplicas(version.Spec, next.Spec));
                 draft.Put(next);
             }
     }
@@ -141,7 +139,7 @@ internal static class Rollouts
         var next = service.Clone();
         if (!set.RollsBack)
             Advance(next, set, draft);
-        else if (LastGood(next) is { } good)
+        else if (next.LastGood() is { } good)
         {
             if (TryReturn(draft, next, good, set.Message) is { } refusal)
                 return refusal;
@@ -165,7 +163,7 @@ internal static class Rollouts
     // The next apply of the earlier file would otherwise run the earlier step.
     private static void ReturnStep(Draft draft, Service step)
     {
-        if (LastGood(step) is not { } good || TryReturn(draft, step, good, "") is not null)
+        if (step.LastGood() is not { } good || TryReturn(draft, step, good, "") is not null)
             return;
         step.Rollout!.Skipped = true;
         draft.Put(step);
@@ -264,20 +262,9 @@ internal static class Rollouts
 
     private static Refusal? Undo(Draft draft, Service service, int version, bool opensRoutes)
     {
-        if (version == service.Version)
-            return Refuse.Conflict($"service {service.Id}: it is at version {version} already");
-        var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : FindUsual(service);
-        if (version == 0 && draft.Level >= FormatLevel.Fifth && to is { Message.Length: > 0 })
-            to = null;
-        if (to is null && version == 0 && service.History.Count > 0)
-            return Refuse.Conflict(
-                $"service {service.Id}: its earlier versions were undone or have failed; name one{Kept(service)}");
+        var (to, obstacle) = VersionTargets.Choose(service, version, draft.Level);
         if (to is null)
-            return Refuse.NotFound($"service {service.Id}: {(version == 0 ? "it has no earlier version" : $"version {version} is not kept")}{Kept(service)}");
-        if (version == 0 && draft.Level >= FormatLevel.Fifth && WouldOnlyUndoRestart(service, to))
-            return Refuse.Conflict(
-                $"service {service.Id}: version {service.Version} is a restart of {to.Version}; name an earlier one"
-                + Kept(service));
+            return obstacle;
         if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "", opensRoutes)) is { } refusal)
             return refusal;
         service.History[^1].Undone = draft.Level >= FormatLevel.Fifth;
@@ -289,18 +276,6 @@ internal static class Rollouts
     {
         left.Undone = true;
         return null;
-    }
-
-    private static bool WouldOnlyUndoRestart(Service service, ServiceVersion to) =>
-        !service.IsUnderWay() && to.Spec.Equals(service.Spec)
-        && service.History.Any(other => other.Good && SpecDifference.ReplacesReplicas(other.Spec, service.Spec));
-
-    // A second undo in a row returns the service to the version that the first undo has left, as in Swarm.
-    private static ServiceVersion? FindUsual(Service service)
-    {
-        if (service.History is [.., { Good: true, Undone: true } last] && service.Rollout.RolledBack == last.Version)
-            return last;
-        return LastGood(service) ?? (service.History.Any(v => v.Undone) ? null : service.History.LastOrDefault());
     }
 
     // A version with other demands gets the present ones. Its new revision keeps its old replicas from staying.
@@ -318,9 +293,6 @@ internal static class Rollouts
         to.Spec = raised;
         return StackDemands.Check(draft, service.Stack, [raised]);
     }
-
-    private static string Kept(Service service) =>
-        service.History.Count == 0 ? "" : $"; there are {string.Join(", ", service.History.Select(v => v.Version).Order())}";
 
     /// <summary>Replaces all replicas by new ones of the same spec. A complete version needs no second promotion.
     /// </summary>
@@ -354,10 +326,6 @@ internal static class Rollouts
         return null;
     }
 
-    internal static bool HasProvedItself(Service service) => service.Rollout is { Good: true }
-        || (service.Rollout is { State: RolloutState.RolloutComplete } done
-            && (done.Message.Length == 0 || service.IsRollback()));
-
     private static void Retire(Service service, long nowMs, string message)
     {
         service.History.Add(new ServiceVersion
@@ -366,10 +334,10 @@ internal static class Rollouts
             SpecRevision = service.SpecRevision,
             Spec = service.Spec,
             ReplacedMs = nowMs,
-            Good = message.Length == 0 && HasProvedItself(service),
+            Good = message.Length == 0 && Versions.FateOf(service) == Fate.Good,
             Message = message,
         });
-        var (good, earlier) = (LastGood(service), service.VersionWithTraffic());
+        var (good, earlier) = (service.LastGood(), service.VersionWithTraffic());
         while (service.History.Count > HistoryMax
             && service.History.FirstOrDefault(v => v != good && v != earlier) is { } oldest)
             service.History.Remove(oldest);

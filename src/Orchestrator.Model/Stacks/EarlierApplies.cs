@@ -18,6 +18,29 @@ public static class EarlierApplies
             },
         ];
 
+    /// <summary>Chooses the apply to which a person returns.</summary>
+    /// <param name="number">The number that the person has named, or 0.</param>
+    public static ApplyTarget Choose(ClusterState state, IReadOnlyList<StackApply> applies, int number)
+    {
+        var (stack, history) = (applies[^1].Stack, $"`orc stack history {applies[^1].Stack}`");
+        var listed = $"{history} lists those that are kept";
+        if (number != 0)
+            return new ApplyTarget(
+                applies.LastOrDefault(apply => apply.Number == number), $"stack {stack} has no apply {number}; {listed}");
+        var target = FindLastUp(state, applies) ?? FindWhileDown(state, applies);
+        var failed = applies.SkipLast(1).LastOrDefault(apply => HasFailed(state, apply));
+        var isBack = failed is not null && failed.Number == applies[^2].Number && failed != target
+            && applies.Any(apply => apply.Number < failed.Number && apply.Spec.Equals(applies[^1].Spec));
+        if (failed is null || (target is not null && !isBack))
+            return new ApplyTarget(target, $"stack {stack} has no earlier apply; {listed}");
+        var problem = isBack ? "was rolled back already" : "has no earlier apply that was up";
+        var remedy = $"choose an apply from {history}, and name it with --to";
+        return new ApplyTarget(null, $"apply {failed.Number} has failed, and stack {stack} {problem}; {remedy}")
+        {
+            NeedsChoice = true,
+        };
+    }
+
     /// <summary>Returns the newest apply before the last one that was up, or null.</summary>
     public static StackApply? FindLastUp(ClusterState state, IReadOnlyList<StackApply> applies) =>
         Before(applies).LastOrDefault(apply => !HasFailed(state, apply));
@@ -26,14 +49,15 @@ public static class EarlierApplies
     /// </summary>
     public static StackApply? FindWhileDown(ClusterState state, IReadOnlyList<StackApply> applies) =>
         applies[^1].Spec.Services.Select(spec => ServiceIds.Of(applies[^1].Stack, spec.Name))
-            .All(id => state.Services.GetValueOrDefault(id) is { } service && Rollouts.HasProvedItself(service))
+            .All(id => state.Services.GetValueOrDefault(id) is { } service
+                && Versions.FateOf(service) == Fate.Good)
             ? null : Before(applies).LastOrDefault();
 
     /// <summary>Returns whether a return to the apply would start something that never came up.</summary>
     public static bool HasFailed(ClusterState state, StackApply apply) => WasRolledBackBySource(state, apply)
         || apply.Spec.Services.Any(spec =>
             state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
-            && (WasNeverGood(service, spec) || HasNoNode(state, service, spec)));
+            && (FindFate(service, spec) is Fate.Starting or Fate.Failed || HasNoNode(state, service, spec)));
 
     /// <summary>Returns the names of the services that the second spec adds or edits.</summary>
     public static List<string> FindChanged(StackSpec before, StackSpec after) =>
@@ -45,6 +69,13 @@ public static class EarlierApplies
         {
             Spec = null,
             Changes = { i > 0 || apply.Number == 1 ? Compare(i > 0 ? applies[i - 1].Spec : new(), apply.Spec) : [] },
+        });
+
+    /// <summary>Also says what a return to each apply would bring back.</summary>
+    public static IEnumerable<StackApply> Describe(ClusterState state, IReadOnlyList<StackApply> applies) =>
+        Describe(applies).Zip(applies, (shown, stored) => new StackApply(shown)
+        {
+            Failed = HasFailed(state, stored) || IsFailing(state, stored), Warnings = { FindRolledBack(state, stored) },
         });
 
     /// <summary>Returns what rollbacks, scaling and removals of services have changed since an apply.</summary>
@@ -70,13 +101,17 @@ public static class EarlierApplies
         && state.Sources.GetValueOrDefault(origin.Source)?.Runs.Any(run =>
             run.Number == origin.Run && run.RolledBack && run.AppliedRevision == apply.Revision) == true;
 
-    // A version that the service no longer keeps counts as good, and one that it still runs is not started.
-    private static bool WasNeverGood(Service service, ServiceSpec spec)
-    {
-        bool IsSame(ServiceSpec known) => !SpecDifference.ReplacesReplicas(known.WithoutDemands(), spec);
-        return !IsSame(service.Spec) && service.History.Where(version => IsSame(version.Spec)).ToList() is [_, ..] all
-            && !all.Exists(version => version.Good);
-    }
+    // Returns the best fate of the earlier versions with this spec, or null if the service runs it or keeps none.
+    private static Fate? FindFate(Service service, ServiceSpec spec) => HasSameVersion(service.Spec, spec) ? null
+        : service.History.Where(version => HasSameVersion(version.Spec, spec)).MaxBy(version => version.HasWorked())
+            is { } best ? Versions.FateOf(best) : null;
+
+    private static bool HasSameVersion(ServiceSpec known, ServiceSpec listed) =>
+        !SpecDifference.ReplacesReplicas(known.WithoutDemands(), listed);
+
+    private static bool IsFailing(ClusterState state, StackApply apply) => apply.Spec.Services.Any(spec =>
+        state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
+        && HasSameVersion(service.Spec, spec) && Versions.FateOf(service) == Fate.Failed);
 
     // A constraint makes no version, so only the nodes tell whether it can work.
     private static bool HasNoNode(ClusterState state, Service service, ServiceSpec spec) =>

@@ -51,6 +51,7 @@ internal static class StackHistories
                 applies[^1] = ApplyOf(stack, applies[^1].Number, put);
             else
                 applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, put));
+            applies[^1].Rollback = put.Reverts && draft.Level >= FormatLevel.Seventh;
             stack.Series?.HasApply = true;
         }
         if (text is not null)

@@ -19,6 +19,10 @@ public sealed class WayBack(ClusterState state, StackApply apply)
 
     private StackSpec Present => field ??= PresentStacks.WithVersions(state, apply.Stack);
 
+    /// <summary>Plans the return of one service to its last good version. Returns null if it has none.</summary>
+    internal static ServiceReturn? Plan(ClusterState state, Service service) =>
+        service.LastGood() is { } good ? new ServiceReturn(state, service, good) : null;
+
     public ReturnPlan Plan()
     {
         var spec = UpdateRecords.Refresh(apply.Spec.Clone(), state.Services.GetValueOrDefault, reverts: true);

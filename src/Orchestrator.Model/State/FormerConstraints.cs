@@ -24,7 +24,7 @@ internal static class FormerConstraints
         return state.ReplicasOf(service.Id).All
             .Where(replica => replica.RunningMs > 0 && replica.Spec.Mode == service.Spec.Mode)
             .Where(replica => !service.HasNoTraffic(replica.SpecRevision))
-            .MaxBy(replica => (replica.IsLive(), service.VersionOf(replica)?.Good == true, replica.CreatedRevision));
+            .MaxBy(replica => (replica.IsLive(), service.VersionOf(replica).HasWorked(), replica.CreatedRevision));
     }
 
     public static bool AreMet(ClusterState state, IEnumerable<string> constraints) =>

@@ -111,7 +111,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
                 + $"returns it to version {Number(good.Version)}";
 
     private static ServiceVersion? FindWayBack(Service service) =>
-        service.IsUnderWay() && !service.IsRollback() ? Rollouts.LastGood(service) : null;
+        service.IsUnderWay() && !service.IsRollback() ? service.LastGood() : null;
 
     private static bool IsServed(Service service, IEnumerable<Replica> replicas) => replicas.Any(r =>
         r.ServiceId == service.Id && r.IsServing() && r is { FailuresInRow: 0, Desired: DesiredState.DesiredRunning });

@@ -1,6 +1,7 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Updates;
@@ -37,25 +38,26 @@ public static class UpdateGroups
         from service in state.Services.Values
         where state.FormatLevel >= FormatLevel.Fifth && service is { Removing: false, UpdateRecord.Updates.Count: > 0 }
         let update = service.UpdateRecord.Updates[^1]
-        where HasNothingBut(service, update)
-        where MayReturn(state, service)
+        let way = WayBack.Plan(state, service)
+        where way is not null && HasNothingBut(service, way.Target, update) && MayReturn(state, service, way.Target)
         from peer in UpdatePlan.ServicesOf(state, service.Stack).Where(other => HasLeft(other, update)).Take(1)
         let reason = $"{peer.Name} was updated with it, and was rolled back"
-        select new Operation { SetRollout = DataGuards.RollBack(state, service, reason) };
+        select new Operation { SetRollout = way.ToOperation(reason) };
 
     // A job that still runs may be half done. Servers below format level 6 would run its earlier version.
-    private static bool MayReturn(ClusterState state, Service service) => DataGuards.WouldRunJob(state, service)
+    private static bool MayReturn(ClusterState state, Service service, ServiceVersion good) =>
+        DataGuards.WouldRunJob(state, service)
         ? state.FormatLevel >= FormatLevel.Sixth && !state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive())
-        : !DataGuards.MayDowngrade(state, service, Rollouts.LastGood(service)!.Spec);
+        : !DataGuards.MayDowngrade(state, service, good.Spec);
 
     private static bool RunsImageOf(Service other, Service service) => other is { Removing: false, Run: null }
         && (other.Spec.Container.Image, other.Spec.Container.ImageDigest, other.Spec.Container.PullPolicy == "never")
             == (service.Spec.Container.Image, service.Spec.Container.ImageDigest, false);
 
     // A rollback must not take back a later edit, or a user's return to this digest.
-    private static bool HasNothingBut(Service service, PastUpdate update) =>
+    private static bool HasNothingBut(Service service, ServiceVersion good, PastUpdate update) =>
         service.Spec.Container.ImageDigest == update.Digest && !service.IsRollback()
-        && Rollouts.LastGood(service) is { } good && good.Spec.Container.ImageDigest == update.EarlierDigest
+        && good.Spec.Container.ImageDigest == update.EarlierDigest
         && !SpecDifference.ReplacesReplicas(service.Spec, good.Spec.WithDigest(update.Digest, []));
 
     private static bool HasLeft(Service peer, PastUpdate update) =>

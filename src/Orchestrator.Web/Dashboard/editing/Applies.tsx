@@ -38,7 +38,7 @@ export function Applies({ stack }: { stack: string }) {
 }
 
 function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
-  const { stack, number, user, atMs, changes, origin, textVersion } = apply;
+  const { stack, number, user, atMs, changes, origin, textVersion, failed, rollback } = apply;
   const newest = later.findLast((newer) => newer.textVersion)?.textVersion;
   const [compares, setCompares] = useState(false);
   const [showsAll, setShowsAll] = useState(false);
@@ -46,7 +46,8 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
     <li>
       <div class="row spread">
         <span>
-          <strong>Apply {number}</strong>{" "}
+          <strong>Apply {number}</strong> {failed && <Badge tone="bad">Failed</Badge>}{" "}
+          {rollback && <Badge tone="idle">Rollback</Badge>}{" "}
           <small>
             <Ago ms={atMs} /> {user && `by ${showControls(user)}`}
           </small>
@@ -61,6 +62,7 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
             command={() => ["stack", "rollback", stack, "--to", `${number}`]}
             run={() => revert(apply, later)}
           >
+            {failed && <p>This apply has failed, and will probably fail again.</p>}
             <RevertEffects stack={stack} number={number} />
             {textVersion && <p>The stack also gets the files of that apply back.</p>}
             <p>It undoes these later changes, so services that were added since are removed:</p>

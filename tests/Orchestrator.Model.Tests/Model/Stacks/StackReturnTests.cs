@@ -20,6 +20,19 @@ public sealed class StackReturnTests
         Assert.Equal(2, EarlierApplies.FindLastUp(story.Cluster.State, story.Applies)?.Number);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void The_history_marks_failed_applies_and_rollbacks(bool goesBack)
+    {
+        var story = new UpdateStory(Web("one"));
+        story.Apply(Web("bad"));
+        if (goesBack)
+            story.Revert(1);
+
+        var marks = EarlierApplies.Describe(story.Cluster.State, story.Applies).Select(a => (a.Failed, a.Rollback));
+
+        Assert.Equal([(false, false), (true, false), .. goesBack ? [(false, true)] : marks.Take(0)], marks);
+    }
+
     [Theory, InlineData("stuck", 1), InlineData("one", null)]
     public void An_apply_that_was_never_up_is_a_target_only_while_the_stack_is_down(string present, int? target)
     {
