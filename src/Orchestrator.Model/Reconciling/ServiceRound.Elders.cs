@@ -29,7 +29,7 @@ internal sealed partial class ServiceRound
         null => false,
         var attempt when view.Ended.Contains(attempt) =>
             attempt.FailuresInRow > 0 || RestartRule.IsFailure(attempt, service.Spec.Restart),
-        var attempt => attempt.HasNoPlace()
+        var attempt => attempt.HasNoPlace() || attempt.WhyWaiting() == ReplicaReason.RoomIsMade
             || (attempt.FailuresInRow > 0 && !(attempt.IsServing() && proof.IsProven(attempt))),
     } && !service.HasWorked(view.All);
 

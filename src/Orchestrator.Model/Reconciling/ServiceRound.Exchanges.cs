@@ -122,6 +122,6 @@ internal sealed partial class ServiceRound
     /// there. Otherwise the slot would not serve meanwhile. The last one must have another version, and the cluster
     /// must not have stopped it.</summary>
     private bool ComesBack(Replica last, Replica next) =>
-        last.SpecRevision != next.SpecRevision && !IsGivenUp(last)
+        last.SpecRevision != next.SpecRevision && !IsGivenUp(last) && !_elders.Exists(elder => elder.Slot == last.Slot)
         && (last.Desired == DesiredState.DesiredRunning || last.State() == ReplicaState.Orphaned || last.IsLive());
 }

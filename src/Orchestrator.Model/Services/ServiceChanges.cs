@@ -154,10 +154,13 @@ internal static class ServiceChanges
     // An address that the file gives to another service cannot stay.
     private static void KeepForOldReplicas(Draft draft, Service service, Dictionary<string, string> kept)
     {
+        // The version of a replica that has ended may start again while the rollout waits.
+        var replicas = draft.ReplicasOf(service.Id).All
+            .Where(replica => replica.IsLive() || draft.Level >= FormatLevel.Seventh).ToList();
         foreach (var (id, address) in kept.Where(known => !service.VirtualIps.ContainsKey(known.Key)))
             if (draft.Network(id) is { } network
                 && !ChosenAddress.Reserved(draft, service.Stack, network).Contains(address)
-                && draft.ReplicasOf(service.Id).All.Any(replica => replica.IsLive() && NetworkUsers.IsOn(replica, id)))
+                && replicas.Exists(replica => NetworkUsers.IsOn(replica, id)))
                 service.VirtualIps[id] = address;
     }
 

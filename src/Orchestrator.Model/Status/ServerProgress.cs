@@ -37,7 +37,7 @@ internal static class ServerProgress
             {
                 Good = status.Asked,
                 Detail = "it waits for its next run",
-                Warning = UnservedClients.WarnOfRestarts(status),
+                Warning = UnservedClients.WarnOfRestarts(status, missing.Exists(r => Loops(service, r, replicas))),
             };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
@@ -88,6 +88,9 @@ internal static class ServerProgress
         next.HasNoPlace() && spec.Container?.Mounts.Any(mount => mount.Standby?.MaxLossMs > 0) == true
         && SlotOf(next, replicas).Where(r => r.IsPlaced()).MaxBy(r => r.CreatedRevision)?.State()
             == ReplicaState.Orphaned;
+
+    private static bool Loops(Service service, Replica next, IEnumerable<Replica> replicas) =>
+        (next.FailuresInRow > 1 || next.WhyWaiting() == ReplicaReason.BackOff) && !service.Rests(SlotOf(next, replicas));
 
     private static IEnumerable<Replica> SlotOf(Replica one, IEnumerable<Replica> replicas) =>
         replicas.Where(replica => (replica.ServiceId, replica.Slot) == (one.ServiceId, one.Slot));

@@ -53,6 +53,7 @@ public static class ServiceCounts
         status.Lacking = AskedSlots.Of(state, service).All.Count(slot => !IsFilled(state, service, slot));
         status.OldLimits = ReplicaLimits.ToReplace(state, service).Count();
         status.Blocked = FormerConstraints.FindModel(state, service) is not null;
+        status.Away = AskedSlots.AwayCount(state, service);
         return status;
     }
 

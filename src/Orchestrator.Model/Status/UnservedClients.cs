@@ -1,7 +1,7 @@
 namespace Orchestrator.Model.Status;
 
-/// <summary>Words a service that counts as up, although nothing answers at its port or route. An apply succeeds then,
-/// and `orc status` reports an outage.</summary>
+/// <summary>Words a service that counts as up, although it serves nobody. An apply succeeds then, and
+/// `orc status` reports an outage.</summary>
 internal static class UnservedClients
 {
     public const string Ended =
@@ -15,17 +15,20 @@ internal static class UnservedClients
     public static string Warn(ServiceStatus status, int ended)
     {
         var service = status.Service;
+        if (status is { Asked: 0, Serving: 0, Service.Spec.Mode: ServiceMode.Global }
+            && (HasClients(service.Spec) || status.Away > 0))
+            return $"{service.Id} is down: no active node can run it; `orc status` says why";
         if (!HasClients(service.Spec))
             return "";
-        if (status is { Asked: 0, Serving: 0, Service.Spec.Mode: ServiceMode.Global })
-            return $"{service.Id} is down: no active node can run it; `orc status` says why";
         var state = status.Serving == 0 ? "is down" : $"serves with only {status.Serving} of {status.Asked} replicas";
         return ended == 0 ? "" : $"{service.Id} {state}: {Ended}; {AdviseRestart(service)}";
     }
 
     /// <summary>Returns the warning for a program that ends with 0 and starts again, or an empty text.</summary>
-    public static string WarnOfRestarts(ServiceStatus status) => HasClients(status.Service.Spec) && status.Serving == 0
-        ? $"{status.Service.Id} is down: its program has ended with exit code 0, and waits for its next start" : "";
+    /// <param name="loops">True if it ends so often that its starts are delayed.</param>
+    public static string WarnOfRestarts(ServiceStatus status, bool loops) =>
+        status.Serving > 0 || !(loops || HasClients(status.Service.Spec)) ? ""
+            : $"{status.Service.Id} is down: its program has ended with exit code 0, and waits for its next start";
 
     private static bool HasClients(ServiceSpec spec) => !spec.IsScheduled() && spec.Ports.Count + spec.Http.Count > 0;
 }

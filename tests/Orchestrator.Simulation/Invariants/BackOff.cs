@@ -27,13 +27,8 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         if (entry.Result.Refusal is not null || entry.Change.NowMs == 0)
             return;
         _clocks.Add((Cluster.Time.NowMs, entry.Change.NowMs - Cluster.Time.NowMs));
-        foreach (var operation in entry.Change.Operations)
-            if (operation.CreateReplica is { } created)
-                Add(created, before, entry);
-            else if (_attempts.GetValueOrDefault(operation.SetDesired?.ReplicaId ?? "") is { } stopped)
-                stopped.IsCalledOff = true;
-            else if (_attempts.GetValueOrDefault(operation.OrphanReplica?.ReplicaId ?? "") is { } lost)
-                lost.IsCalledOff = true;
+        foreach (var created in entry.Change.Operations.Select(operation => operation.CreateReplica).OfType<Replica>())
+            Add(created, before, entry);
     }
 
     public override void Started(SimulatedMachine machine, Assignment assignment)
@@ -42,10 +37,10 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         if (_attempts.GetValueOrDefault(assignment.ReplicaId) is not { } attempt || attempt.Run is not null)
             return;
         attempt.Run = machine.Containers[assignment.ReplicaId];
-        if (attempt.Earlier?.Run?.EndedMs is not { } endedMs)
-            return;
         var policies = _policies[assignment.ServiceId];
-        var crashes = attempt.Before.TakeWhile(each => each.HasCrashedWithin(policies.Min(WindowOf))).Count();
+        var crashes = attempt.CountCrashesBefore(policies.Min(WindowOf));
+        if (crashes == 0 || attempt.Earlier!.Run!.EndedMs is not { } endedMs)
+            return;
         var waitedMs = machine.BootMs - endedMs;
         if (waitedMs + MeasureClockJump(endedMs) < policies.Min(policy => DelayOf(policy, crashes)))
             throw Violation($"{assignment.ReplicaId} starts {waitedMs} ms after crash {crashes} in a row");
@@ -75,7 +70,13 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         policies.Add(service.Spec.Restart ?? new RestartPolicy());
         policies.Add(service.SpecOf(created).Restart ?? new RestartPolicy());
         var key = (created.ServiceId, created.Slot, created.SpecRevision);
-        var attempt = _newest[key] = _attempts[created.Id] = new Attempt(_newest.GetValueOrDefault(key));
+        var last = before.ReplicasOf(created.ServiceId).Slot(created.Slot).Newest;
+        var attempt = _newest[key] = _attempts[created.Id] = new Attempt(created.Id, _newest.GetValueOrDefault(key));
+        attempt.IsRestart = last is { Desired: DesiredState.DesiredRunning } && last.Id == attempt.Earlier?.Id
+            && last.State() is ReplicaState.Failed or ReplicaState.Complete;
+        foreach (var ended in before.ReplicasOf(created.ServiceId).Slot(created.Slot).All)
+            if (ended is { Desired: DesiredState.DesiredRunning, Observed: { StartedMs: > 0, FinishedMs: > 0 } end })
+                _attempts.GetValueOrDefault(ended.Id)?.ReportedMs = end.FinishedMs - end.StartedMs;
 
         var sinceLongRun = attempt.Before.TakeWhile(each => !each.HasEndedAfter(policies.Max(WindowOf))).Count();
         var most = FollowsWantedStop(before, created) ? 0 : Math.Min(attempt.Before.Count(), sinceLongRun + 1);
@@ -90,29 +91,4 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
             .Where(replica => replica.SpecRevision == created.SpecRevision).ToList() is [.., var last] own
         && last.State() == ReplicaState.Shutdown && last.Desired == DesiredState.DesiredShutdown && last.RunningMs > 0
         && !own.Exists(replica => replica.IsLive());
-
-    private sealed class Attempt(Attempt? earlier)
-    {
-        public Attempt? Earlier => earlier;
-
-        /// <summary>The earlier attempts, newest first.</summary>
-        public IEnumerable<Attempt> Before
-        {
-            get
-            {
-                for (var each = earlier; each is not null; each = each.Earlier)
-                    yield return each;
-            }
-        }
-
-        public SimulatedContainer? Run { get; set; }
-
-        /// <summary>True if the cluster has stopped the replica, or has lost it with its node.</summary>
-        public bool IsCalledOff { get; set; }
-
-        public bool HasCrashedWithin(long windowMs) =>
-            !IsCalledOff && Run is { IsToStop: false } && Run.EndedMs - Run.StartedMs < windowMs;
-
-        public bool HasEndedAfter(long windowMs) => !IsCalledOff && Run?.EndedMs - Run?.StartedMs >= windowMs;
-    }
 }

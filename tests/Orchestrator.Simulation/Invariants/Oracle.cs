@@ -91,10 +91,15 @@ internal static class Oracle
 
     // Among versions with different ports, those with more ready replicas get the traffic, and else the oldest.
     private static bool IsLeading(ClusterState state, Replica replica) => IsReady(state, replica)
-        && (replica.Spec.Ports is not [{ Mode: PortMode.Ingress } port, ..]
-            || port.Target == state.ReplicasOf(replica.ServiceId).All.Where(other => IsReady(state, other))
-                .OrderBy(other => other.SpecRevision).CountBy(other => other.Spec.Ports[0].Target)
+        && (FindTarget(state, replica) is not { } target
+            || target == state.ReplicasOf(replica.ServiceId).All.Where(other => IsReady(state, other))
+                .OrderBy(other => other.SpecRevision).CountBy(other => FindTarget(state, other) ?? 0)
                 .MaxBy(side => side.Value).Key);
+
+    // An edit of a port replaces no replica, so the version has the port that counts.
+    private static int? FindTarget(ClusterState state, Replica replica) =>
+        state.Services[replica.ServiceId].SpecOf(replica).Ports is [{ Mode: PortMode.Ingress } port, ..]
+            ? port.Target : null;
 
     private static bool IsReady(ClusterState state, Replica replica) =>
         IsRunning(state, replica) && replica.Observed is { Health: Health.None or Health.Healthy, NotReady: false };
