@@ -6,9 +6,10 @@ using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation;
 
-/// <summary>Runs the tests, or simulations if the first argument is "sim". "--seeds N [--first S]" runs many seeds, and
-/// "--seed S [--bug NAME]" prints the trace of one. "--with" adds a server that uses the Orchestrator.Model.dll of an
-/// earlier release. "--record" writes the log and that server's digests to a file.</summary>
+/// <summary>Runs the tests, or simulations if the first argument is "sim". "--seeds N [--first S]" runs many seeds, of
+/// all stories unless it has a first one. "--seed S [--bug NAME]" prints the trace of one. "--with" adds a server that
+/// uses the Orchestrator.Model.dll of an earlier release. "--record" writes the log and that server's digests to a
+/// file.</summary>
 internal static class Program
 {
     private const int TailLines = 120, FailuresMax = 20;

@@ -52,8 +52,10 @@ internal sealed partial class ServiceRound
             return;
         }
         var mustLeave = _moves.MustLeave(old);
-        var mayStop = !mustLeave
-            || ((!view.IsGood || !IsAnotherMoving(view, isPulled: true)) && round.MayGo(service, old));
+        // The old replica may have begun to serve since the exchange began, which then took no turn.
+        var mayStop = mustLeave
+            ? (!view.IsGood || !IsAnotherMoving(view, isPulled: true)) && round.MayGo(service, old)
+            : !old.IsServing() || _views.Count(IsBetweenReplicas) < _rollout.Parallelism;
         if (!mayStop && next.Preparation is { Done: true })
         {
             Exchanges.Keep(wanted, old);
@@ -68,6 +70,9 @@ internal sealed partial class ServiceRound
         if (step == ExchangeStep.Stop && !old.IsPlaced() && view.Going.Count == 0)
             Start(wanted);
     }
+
+    private bool IsBetweenReplicas(SlotView view) => !view.Up.Exists(replica => replica.RunningMs > 0)
+        && (view.Going.Count > 0 || view.Up.Exists(replica => replica.IsPlaced())) && !_rollout.IsTroubled(view);
 
     /// <summary>Starts the next replica of the slot, because none runs any more. If the old replica ended by itself
     /// before the image of the next one was there, the old one is started again first.</summary>

@@ -95,7 +95,9 @@ internal sealed class FakeCluster
         if (result.Operations.Count == 0)
             return;
         CheckPlacements(result.Operations);
+        var before = State;
         Do(result.Operations);
+        Assert.Empty(new RoundLaws(before, result.Operations, State).FindBroken());
         // If a service restarts after an update of its dependency, only the next round sees that this update is
         // complete.
         if (result.Operations.Any(o => o.SetRollout is { State: RolloutState.RolloutComplete }) && State.Services.Values.Any(s => s.Spec.DependsOn.Any(d => d.Restart)))

@@ -18,7 +18,7 @@ internal static class PlantedBugs
         Plant<SilenceIsLoss, NeedlessLosses>("a silent node is down at once", 1),
         Plant<LostJobsRepeated, SingleAttempts>("a job with one attempt is repeated", 172),
         Plant<SlotFilledTwice, Slots>("a slot is filled twice", 201),
-        Plant<BackOffNeverReset, BackOff>("back-off is never reset", 102),
+        Plant<BackOffNeverReset, BackOff>("back-off is never reset", 108),
         Plant<ReplicaPlacedAgain, ReplicasAdvance>("a placed replica is placed again", 6),
         Plant<LateReportsAccepted, ReplicasAdvance>("late reports are accepted", 102),
         Plant<AcknowledgedChangeDropped, Specs>("an acknowledged change is dropped", 102),
@@ -78,10 +78,10 @@ internal static class PlantedBugs
         Plant<LastNodeEmptied, FitNodes>("the last node is emptied", NodeStory.FirstSeed + 103),
         Plant<RestartNeedsServer, LonePrograms>("a crashed program waits for a server", NodeStory.FirstSeed + 1),
         Plant<ImageVolumesOverlooked, HarmlessMoves>("a move overlooks the volume of an image", MoveStory.FirstSeed),
-        Plant<ParallelismIgnored, Parallelism>("an update replaces all slots at once", 1),
-        Plant<OneCanaryMore, Canaries>("a version gets one canary too many", 1),
-        Plant<FailedUpdateGoesOn, UnreachedSlots>("a failed update goes on", ReleaseStory.FirstSeed),
-        Plant<BackOffNotAwaited, BackOff>("back-off does not grow", 1),
+        Plant<ParallelismIgnored, Parallelism>("an update replaces all slots at once", ReleaseStory.FirstSeed + 8),
+        Plant<OneCanaryMore, Canaries>("a version gets one canary too many", 121),
+        Plant<FailedUpdateGoesOn, UnreachedSlots>("a failed update goes on", ReleaseStory.FirstSeed + 5),
+        Plant<BackOffNotAwaited, BackOff>("back-off does not grow", 8),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

@@ -80,7 +80,7 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
 
         var sinceLongRun = attempt.Before.TakeWhile(each => !each.HasEndedAfter(policies.Max(WindowOf))).Count();
         var most = FollowsWantedStop(before, created) ? 0 : Math.Min(attempt.Before.Count(), sinceLongRun + 1);
-        var waitMs = created.NotBeforeMs - entry.Change.NowMs;
+        var waitMs = Math.Max(0, created.NotBeforeMs - entry.Change.NowMs);
         if (created.FailuresInRow > most || waitMs > policies.Max(policy => DelayOf(policy, most)))
             throw Violation($"{created.Id} waits {waitMs} ms for {created.FailuresInRow} failures in a row, "
                 + $"although the machines have seen at most {most}");

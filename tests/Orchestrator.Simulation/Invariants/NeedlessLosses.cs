@@ -13,7 +13,7 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
     // An agent has surely found the leader after this time, so a later cut is a new one.
     private const long CalmMs = 12_000;
 
-    // The last heartbeat before a cut is up to a period old, and a slow link adds to that.
+    // The last heartbeat before a cut is up to a period old.
     private const long SlackMs = 3000;
 
     private readonly Dictionary<string, (long FirstMs, long LastMs)> _cuts = [];
@@ -22,7 +22,7 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
     {
         var nowMs = Cluster.Time.NowMs;
         foreach (var machine in Cluster.Machines.Where(IsCutOff))
-            _cuts[machine.Name] = (CutSinceMs(machine.Name) ?? nowMs, nowMs);
+            _cuts[machine.Name] = (CutSinceMs(machine.Name) ?? nowMs - MeasureRoundTrip(machine), nowMs);
     }
 
     public override void Applied(ClusterState before, LogEntry entry)
@@ -38,6 +38,10 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
                 throw Violation($"{nodeId} is down, although it was cut off for only {cutMs} ms");
         }
     }
+
+    // A cut loses the heartbeat that is on its way.
+    private long MeasureRoundTrip(SimulatedMachine machine) =>
+        2 * Cluster.Network.DelayOf(Cluster.Servers.Select(server => server.Name).Append(machine.Name));
 
     private long? CutSinceMs(string name) =>
         _cuts.TryGetValue(name, out var cut) && Cluster.Time.NowMs - cut.LastMs <= CalmMs ? cut.FirstMs : null;

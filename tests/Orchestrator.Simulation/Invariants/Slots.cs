@@ -22,6 +22,8 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
         var (next, outcome) = Cluster.Rules.Apply(state, change, state.Revision + 1, state.Term, "check");
         if (outcome.Refusal is { } refusal)
             throw Violation($"what was decided on revision {state.Revision} cannot be applied to it: {refusal.Message}");
+        if (new RoundLaws(state, result.Operations, next).FindBroken().FirstOrDefault() is { } broken)
+            throw Violation($"after revision {state.Revision}, {broken}");
         // Replicas that wait for a rollback, an update or a preemption can go on only after that has been applied.
         var rollsBack = result.Operations.Any(o => o.SetRollout is { RollsBack: true } or { State: RolloutState.RolloutComplete } || o.SetDesired is { MakesRoomFor.Length: > 0 });
         CheckAgain(next, nowMs, rollsBack, $"what was decided on revision {state.Revision} ({Text(result.Operations)})");

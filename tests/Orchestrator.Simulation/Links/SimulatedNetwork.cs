@@ -29,7 +29,10 @@ internal sealed class SimulatedNetwork(Timeline time, Dice dice)
         return true;
     }
 
-    public int Latency(IReadOnlyList<string> hops) => hops.Sum(h => _slow.GetValueOrDefault(h)) + dice.Between(1, 3) * (hops.Count - 1);
+    public int Latency(IReadOnlyList<string> hops) => DelayOf(hops) + dice.Between(1, 3) * (hops.Count - 1);
+
+    /// <summary>Returns the time by which slow networks delay a message on this way.</summary>
+    public int DelayOf(IEnumerable<string> hops) => hops.Sum(hop => _slow.GetValueOrDefault(hop));
 
     public void Cut(string from, string to) => Change(() => _cut.Add((from, to)));
 
