@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Orchestrator.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;

@@ -1,4 +1,3 @@
-using Orchestrator.Backups;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;

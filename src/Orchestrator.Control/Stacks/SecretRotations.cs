@@ -1,11 +1,9 @@
-using Orchestrator.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Stacks;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
 

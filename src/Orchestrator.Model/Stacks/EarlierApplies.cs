@@ -1,5 +1,4 @@
 using Orchestrator.Model.Isolating;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 

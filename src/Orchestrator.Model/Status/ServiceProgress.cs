@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Status;
