@@ -167,6 +167,7 @@ async function removeAndReturn(page: Page): Promise<void> {
   await page.getByLabel(`Type ${stack} to confirm`).fill(stack);
   await confirm(page, `orc stack rollback ${stack} --to 1`);
   await page.getByRole("link", { name: /^service db Running/ }).waitFor();
+  await page.getByRole("listitem").getByText("Rollback", { exact: true }).waitFor();
 }
 
 async function hideData(page: Page): Promise<void> {

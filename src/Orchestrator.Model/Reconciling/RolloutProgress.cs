@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -195,7 +196,8 @@ internal sealed class RolloutProgress
             : "";
 
     private string WhyNotBack() => !WantsRollback ? "" : "; not rolled back: "
-        + (WayBack.Plan(_round.State, _service) is { } way ? FindObstacle(way) : "no earlier version was ever complete");
+        + (WayBack.Plan(_round.State, _service) is { } way ? FindObstacle(way)
+            : "no earlier version was ever complete");
 
     // Returns whether only some slots, the canaries, may run the new version for now. This ends with the rollout, so
     // slots that are added later run the current version, too.
@@ -213,7 +215,7 @@ internal sealed class RolloutProgress
         (view.Up.Count == 0 && view.Going.Count > 0) || (Newest(view) is { } newest && IsCurrent(newest));
 
     private string? FindObstacle(ServiceReturn way) =>
-        way.FindObstacle() ?? (IsLate ? null : RestartedDependencies.FindExcuse(_round.State, _service));
+        ReturnObstacles.Find(way) ?? (IsLate ? null : RestartedDependencies.FindExcuse(_round.State, _service));
 
     /// <summary>Returns whether the rollout is complete. Then every slot has exactly one replica, which serves and has
     /// been watched, or has done its work. Slots that are not in <paramref name="views"/> need no work from the

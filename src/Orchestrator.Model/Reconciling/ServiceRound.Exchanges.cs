@@ -71,8 +71,8 @@ internal sealed partial class ServiceRound
             Start(wanted);
     }
 
-    private bool IsBetweenReplicas(SlotView view) => !view.Up.Exists(replica => replica.RunningMs > 0)
-        && (view.Going.Count > 0 || view.Up.Exists(replica => replica.IsPlaced())) && !_rollout.IsTroubled(view);
+    private bool IsBetweenReplicas(SlotView view) => view.Going.Count + view.Up.Count > 0
+        && !view.Up.Exists(r => r.RunningMs > 0) && !_rollout.IsTroubled(view) && !service.HasWorked(view.All);
 
     /// <summary>Starts the next replica of the slot, because none runs any more. If the old replica ended by itself
     /// before the image of the next one was there, the old one is started again first.</summary>
@@ -99,7 +99,7 @@ internal sealed partial class ServiceRound
         var again = attempt is null ? null : RestartRule.After(attempt, service.Spec.Restart);
         if (again?.Restart == true && WasStoppedSince(view, attempt!))
             again = RestartDecision.AtOnce(0);
-        if (next.Preparation?.Done != true && again?.Restart == true && ComesBack(last!, next) && MeetsDemands(last!)
+        if (next.Preparation?.Done != true && again?.Restart == true && ComesBack(view, last!, next)
             && (IsBackingOff(wanted) || Exchanges.Next(wanted, null) != ExchangeStep.Stop))
             Start(WantedOf(view, Made(view, again, last), isNew: true, []));
         else
@@ -125,8 +125,9 @@ internal sealed partial class ServiceRound
 
     /// <summary>Returns whether the last replica, which has ended, must run again until the image of the next one is
     /// there. Otherwise the slot would not serve meanwhile. The last one must have another version, and the cluster
-    /// must not have stopped it.</summary>
-    private bool ComesBack(Replica last, Replica next) =>
-        last.SpecRevision != next.SpecRevision && !IsGivenUp(last) && !_elders.Exists(elder => elder.Slot == last.Slot)
+    /// must not have stopped it. A slot with an elder, or whose work is done, needs none.</summary>
+    private bool ComesBack(SlotView view, Replica last, Replica next) =>
+        last.SpecRevision != next.SpecRevision && !IsGivenUp(last) && MeetsDemands(last)
+        && !_elders.Exists(elder => elder.Slot == view.Number) && !service.HasWorked(view.All)
         && (last.Desired == DesiredState.DesiredRunning || last.State() == ReplicaState.Orphaned || last.IsLive());
 }

@@ -299,7 +299,7 @@ internal sealed partial class ServiceRound(
     {
         if (!stopsFirst && ((leaving is null && view.Going.Count > 0) || (RunsAlone(view) && view.Going.Count + view.Up.Count > 0)))
             return;
-        var last = view.Ended.LastOrDefault(e => (leaving is null || e.CreatedRevision > leaving.CreatedRevision)
+        var last = view.Ended.LastOrDefault(e => (leaving is null || e.CreatedRevision >= leaving.CreatedRevision)
             && !IsGivenUp(e) && (IsCurrent(e) || !e.LacksImage()));
         var restored = Restored(view, leaving is not null && _moves.MustLeave(leaving) ? leaving : last)
             ?? (last is null && leaving is null ? FindProven(view) : null);

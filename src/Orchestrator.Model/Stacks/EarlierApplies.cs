@@ -25,7 +25,8 @@ public static class EarlierApplies
         var listed = $"{history} lists those that are kept";
         if (number != 0)
             return new ApplyTarget(
-                applies.LastOrDefault(apply => apply.Number == number), $"stack {stack} has no apply {number}; {listed}");
+                applies.LastOrDefault(apply => apply.Number == number),
+                $"stack {stack} has no apply {number}; {listed}");
         var target = FindLastUp(state, applies) ?? FindWhileDown(state, applies);
         var failed = applies.SkipLast(1).LastOrDefault(apply => HasFailed(state, apply));
         var isBack = failed is not null && failed.Number == applies[^2].Number && failed != target

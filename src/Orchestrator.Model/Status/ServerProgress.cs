@@ -32,6 +32,7 @@ internal static class ServerProgress
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
         if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
+            && !service.IsPausedByFailure()
             && missing.TrueForAll(replica => service.HasWorked(SlotOf(replica, replicas))))
             return found with
             {
@@ -90,7 +91,8 @@ internal static class ServerProgress
             == ReplicaState.Orphaned;
 
     private static bool Loops(Service service, Replica next, IEnumerable<Replica> replicas) =>
-        (next.FailuresInRow > 1 || next.WhyWaiting() == ReplicaReason.BackOff) && !service.Rests(SlotOf(next, replicas));
+        (next.FailuresInRow > 1 || next.WhyWaiting() == ReplicaReason.BackOff)
+        && !service.Rests(SlotOf(next, replicas));
 
     private static IEnumerable<Replica> SlotOf(Replica one, IEnumerable<Replica> replicas) =>
         replicas.Where(replica => (replica.ServiceId, replica.Slot) == (one.ServiceId, one.Slot));

@@ -52,7 +52,8 @@ public sealed partial class ReferenceTests
         Assert.True(expected == written, $"{page} differs from the programs: run `make docs`, and review it");
     }
 
-    [GeneratedRegex(@"^\| `(?<key>x-orc-[\w-]+)` \| (?<places>`(services|volumes|secrets)\.[^|]*`|the top level[^|]*) \|",
+    [GeneratedRegex(
+        @"^\| `(?<key>x-orc-[\w-]+)` \| (?<places>`(services|volumes|secrets)\.[^|]*`|the top level[^|]*) \|",
         RegexOptions.Multiline)]
     private static partial Regex OwnKey();
 

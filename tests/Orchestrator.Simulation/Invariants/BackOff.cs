@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
@@ -16,19 +17,28 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
     private readonly Dictionary<(string ServiceId, int Slot, ulong SpecRevision), Attempt> _newest = [];
     private readonly Dictionary<string, Attempt> _attempts = [];
 
+    // A report can arrive between a decision and its change.
+    private readonly Dictionary<string, ClusterState> _decidedOn = [];
+
     // An edit of the policy applies to running replicas, so the law takes the mildest one that a service has had.
     private readonly Dictionary<string, HashSet<RestartPolicy>> _policies = [];
 
     // The leader's clock minus the true time, for each change.
     private readonly List<(long AtMs, long AheadMs)> _clocks = [];
 
+    public override void Reconciled(ClusterState state, long nowMs, ReconcileResult result)
+    {
+        foreach (var created in FindCreated(result.Operations))
+            _decidedOn[created.Id] = state;
+    }
+
     public override void Applied(ClusterState before, LogEntry entry)
     {
         if (entry.Result.Refusal is not null || entry.Change.NowMs == 0)
             return;
         _clocks.Add((Cluster.Time.NowMs, entry.Change.NowMs - Cluster.Time.NowMs));
-        foreach (var created in entry.Change.Operations.Select(operation => operation.CreateReplica).OfType<Replica>())
-            Add(created, before, entry);
+        foreach (var created in FindCreated(entry.Change.Operations))
+            Add(created, _decidedOn.GetValueOrDefault(created.Id, before), entry);
     }
 
     public override void Started(SimulatedMachine machine, Assignment assignment)
@@ -39,12 +49,20 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         attempt.Run = machine.Containers[assignment.ReplicaId];
         var policies = _policies[assignment.ServiceId];
         var crashes = attempt.CountCrashesBefore(policies.Min(WindowOf));
-        if (crashes == 0 || attempt.Earlier!.Run!.EndedMs is not { } endedMs)
+        if (crashes == 0 || attempt.Earlier!.Run!.EndedMs is not { } endedMs || HasMovedWithData(attempt, machine))
             return;
         var waitedMs = machine.BootMs - endedMs;
         if (waitedMs + MeasureClockJump(endedMs) < policies.Min(policy => DelayOf(policy, crashes)))
             throw Violation($"{assignment.ReplicaId} starts {waitedMs} ms after crash {crashes} in a row");
     }
+
+    private static IEnumerable<Replica> FindCreated(IEnumerable<Operation> operations) =>
+        operations.Select(operation => operation.CreateReplica).OfType<Replica>();
+
+    // A new place for the data may be the cure, so it ends the wait.
+    private static bool HasMovedWithData(Attempt attempt, SimulatedMachine machine) =>
+        attempt.Earlier!.Run!.Assignment.Spec.Container.Mounts.Count > 0
+        && !machine.Containers.ContainsKey(attempt.Earlier.Id);
 
     private static long WindowOf(RestartPolicy policy) => policy.WindowMs > 0 ? policy.WindowMs : DefaultWindowMs;
 

@@ -19,7 +19,7 @@ internal sealed class Canaries(SimulatedCluster cluster) : Invariant(cluster)
                 .Where(replica => replica.SpecRevision == service.SpecRevision && replica.IsServing()).Concat(first)
                 .Select(replica => replica.Slot).Where(AskedSlots.Of(state, service).Contains).Distinct().ToList();
             if (reached.Count > most)
-                throw Violation($"{service.Id} has {most} canaries, but reaches the slots {string.Join(", ", reached)}");
+                throw Violation($"{service.Id} has {most} canaries, but reaches slots {string.Join(", ", reached)}");
         }
     }
 }

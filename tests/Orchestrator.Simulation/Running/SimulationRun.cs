@@ -108,6 +108,8 @@ internal static class SimulationRun
             Commands.Advice.Follow(cluster);
         foreach (var removal in Users.RemoveLostNode.OfHeldReplicas(cluster))
             cluster.User.Ask(removal);
+        foreach (var removal in cluster.KeepsData ? [] : Users.RemoveLostNode.OfHeldDrains(cluster))
+            cluster.User.Ask(removal);
         foreach (var start in cluster.ChangesStacks ? Users.SwitchStack.StartAll(cluster.Log.Newest) : [])
             cluster.User.Ask(start);
         foreach (var action in Users.SteerRollout.ResumeAndPromoteAll(cluster.Log.Newest))

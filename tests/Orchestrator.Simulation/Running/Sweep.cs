@@ -12,7 +12,8 @@ internal static class Sweep
     {
         var outcomes = new ConcurrentBag<Outcome>();
         // Without this limit, the thread pool would start more and more seeds at once, and each would take longer.
-        Parallel.For(0, seeds.Count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        Parallel.For(0, seeds.Count, options, (i, loop) =>
         {
             var outcome = SimulationRun.Of(seeds[i], rules(), traces: false);
             outcomes.Add(outcome);

@@ -17,6 +17,15 @@ internal sealed class RemoveLostNode(string nodeId) : UserAction
             .Select(replica => replica.NodeId).Distinct().Order(StringComparer.Ordinal)
             .Select(id => new RemoveLostNode(id));
 
+    /// <summary>Follows the advice for each drain that waits for a former standby, which may have newer files.
+    /// </summary>
+    public static IEnumerable<UserAction> OfHeldDrains(SimulatedCluster cluster) =>
+        cluster.Log.Newest.Volumes.Values.SelectMany(volume => volume.Copies)
+            .Where(copy => cluster.Log.Newest.Nodes.GetValueOrDefault(copy.NodeId).IsDraining())
+            .Select(copy => copy.Standby?.Comparison?.UnseenId ?? "")
+            .Where(id => cluster.Log.Newest.Nodes.ContainsKey(id) && cluster.Machine(id)?.IsLostForGood == true)
+            .Distinct().Order(StringComparer.Ordinal).Select(id => new RemoveLostNode(id));
+
     public override string Text => $"remove node {nodeId} by force";
 
     public override string Subject => $"record of {nodeId}";
