@@ -2,7 +2,7 @@
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
 #   scripts/images.sh NAME...
 # Names: busybox debian flask nginx redis python postgres tutorial guest storage server worker dnf guarded trixie
-#        patroni wordpress mariadb prometheus
+#        patroni postgres17 wordpress mariadb prometheus
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -102,6 +102,11 @@ if [ "${1:-}" = packages-of ]; then
   exit
 fi
 
+# The entry point in integration/ expects the user of the other image.
+make_postgres17() {
+  release=trixie debian "$1" postgresql-17 --customize-hook='find "$1"/var/lib/postgresql -mindepth 1 -delete' \
+    --customize-hook='chroot "$1" sh -c "usermod -u 70 postgres && groupmod -g 70 postgres"'
+}
 make_nginx() { debian "$1" nginx-light; }
 # The tests of the examples add the entry points in integration/examples/images to these.
 make_wordpress() { debian "$1" wordpress,wordpress-theme-twentytwentythree,libapache2-mod-php,php-mysql,curl; }

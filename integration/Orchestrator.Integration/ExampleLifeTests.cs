@@ -10,4 +10,8 @@ public sealed class ExampleLifeTests(ITestOutputHelper output)
     [InlineData("blog"), InlineData("database"), InlineData("hits"), InlineData("monitoring")]
     public async Task An_example_keeps_its_content_through_updates_failures_and_a_restore(string name) =>
         output.WriteLine(await ExampleScript.RunAsync(name));
+
+    [Fact]
+    public async Task The_recipes_of_the_first_month_work() =>
+        output.WriteLine(await ExampleScript.RunAsync("first-month"));
 }

@@ -62,7 +62,7 @@ fetch_for_parts() {
       cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask &&
         scripts/conda.sh vault ;;
       examples) scripts/setup.sh peers demo &&
-        scripts/images.sh postgres python redis patroni wordpress mariadb prometheus ;;
+        scripts/images.sh postgres postgres17 python redis patroni wordpress mariadb prometheus ;;
       data) scripts/setup.sh peers && scripts/images.sh postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;
