@@ -45,14 +45,12 @@ internal sealed class VolumeEvacuation(
         var departures = VolumeDeparture.From(store.State, from, avoided);
         if (departures.Exists(departure => departure.Volumes.Any(DataPaths.IsPath)))
             caller.Need(Right.Own, "");
-        foreach (var (volumes, services, to) in departures)
+        foreach (var departure in departures)
         {
-            if (to is null)
-                throw Refusals.Precondition(
-                    $"volume {volumes[0]} cannot leave {from.Hostname}, because no other node can run "
-                    + $"{string.Join(" and ", services)}; make room, or drain the node without --move-volumes");
-            foreach (var volume in volumes)
-                Find(volume, from, to);
+            if (departure.FindObstacle(from) is { } obstacle)
+                throw Refusals.Precondition(obstacle);
+            foreach (var volume in departure.Volumes)
+                Find(volume, from, departure.To!);
         }
         return departures;
     }

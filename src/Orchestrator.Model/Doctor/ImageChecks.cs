@@ -35,18 +35,23 @@ public static class ImageChecks
             && LiveHolders(state, use.Manifest).Count < CopyRules.Wanted(state.Cluster))
             .Select(use => use.Image).Distinct();
 
+    /// <summary>Returns the records of an image that the cluster keeps. An outside registry's image has none.</summary>
+    internal static IEnumerable<RegistryManifest> RecordsOf(ClusterState state, ContainerSpec container)
+    {
+        var repository = RegistryNames.Find(state, container.Image)?.Repository;
+        return MadeImages.RecordsOf(state, container.ImageDigest)
+            .DefaultIfEmpty(state.Registry.Find(repository ?? "", container.ImageDigest)).OfType<RegistryManifest>();
+    }
+
     // A cluster with one worker has no place for a second copy. A worker that is down or drained still counts.
     private static int NeededCopies(ClusterState state) =>
         Math.Min(state.Nodes.Count > 1 ? 2 : 1, CopyRules.Wanted(state.Cluster));
 
-    private static IEnumerable<(string Service, string Image, RegistryManifest Manifest)> Uses(ClusterState state) =>
+    internal static IEnumerable<(string Service, string Image, RegistryManifest Manifest)> Uses(ClusterState state) =>
         from service in state.Services.Values
         where !service.Removing && !service.IsEndedRun()
         from container in NamedImages.ContainersOf(service).DistinctBy(c => c.ImageDigest)
-        let repository = RegistryNames.Find(state, container.Image)?.Repository
-        from manifest in MadeImages.RecordsOf(state, container.ImageDigest)
-            .DefaultIfEmpty(state.Registry.Find(repository ?? "", container.ImageDigest))
-        where manifest is not null
+        from manifest in RecordsOf(state, container)
         select (service.Id, container.Image, manifest);
 
     private static List<Node> LiveHolders(ClusterState state, RegistryManifest manifest) =>

@@ -35,10 +35,12 @@ public static class LoneServer
             + "reboot; run three servers, or set `x-orc-fence-after: 5m`, which also delays a replacement";
     }
 
-    public static bool IsOnServer(ClusterState state, Node node) => state.Cluster?.Servers is [var only]
-        && (only.Hostname == node.Hostname
-            || (!node.Description.OutboundOnly
-                && only.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal)));
+    public static bool IsOnServer(ClusterState state, Node node) =>
+        state.Cluster?.Servers is [var only] && ShareMachine(only, node);
+
+    internal static bool ShareMachine(ServerMember server, Node node) => server.Hostname == node.Hostname
+        || (!node.Description.OutboundOnly
+            && server.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal));
 
     private static bool CanExtend(ClusterState state, Node owner, Node standby) =>
         state.FormatLevel >= FormatLevel.Fourth && LeaseExtensions.IsPossible(owner, standby)

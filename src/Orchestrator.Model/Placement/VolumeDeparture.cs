@@ -26,6 +26,11 @@ public sealed record VolumeDeparture(IReadOnlyList<string> Volumes, IReadOnlyLis
             ChooseNode(state, node, targets, [.. group.Select(use => (use.Service, use.Slot)).Distinct()])));
     }
 
+    /// <summary>Returns the reason why the volumes cannot leave the node, or null if they can.</summary>
+    public string? FindObstacle(Node from) => To is not null ? null
+        : $"volume {Volumes[0]} cannot leave {from.Hostname}, because no other node can run "
+            + $"{string.Join(" and ", ServiceIds)}; make room, or drain the node without --move-volumes";
+
     private static IEnumerable<(string Volume, Service Service, int Slot)> FindUses(ClusterState state, Node node) =>
         from volume in state.Volumes.Values
         let copy = volume.On(node.Id)

@@ -21,6 +21,8 @@ public sealed class ClusterState
     private static readonly ImmutableSortedDictionary<string, string> NoHostnames =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
+    private Timetable _timetable = Timetable.Empty;
+
     public static ClusterState Empty { get; } = new();
 
     /// <summary>The Raft index of the last applied change.</summary>
@@ -95,7 +97,7 @@ public sealed class ClusterState
 
     /// <summary>The times at which the reconciler has work even if nothing changes, for example because a job is
     /// due.</summary>
-    internal Timetable Timetable { get; init; } = Timetable.Empty;
+    internal Timetable Timetable { get => _timetable; init => _timetable = value; }
 
     internal Answers Answered { get; init; } = Answers.None;
 
@@ -127,6 +129,14 @@ public sealed class ClusterState
     {
         var state = (ClusterState)MemberwiseClone();
         state.NowMs = nowMs;
+        return state;
+    }
+
+    /// <summary>Returns a copy of the state in which no schedule starts a run, however much time passes.</summary>
+    internal ClusterState WithoutTimetable()
+    {
+        var state = (ClusterState)MemberwiseClone();
+        state._timetable = Timetable.Empty;
         return state;
     }
 
