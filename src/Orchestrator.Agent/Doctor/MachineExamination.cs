@@ -56,6 +56,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         Forwards = Sysctl.Read("net/ipv4/ip_forward") == "1",
         ForwardingOffIn = BootSettings.ForwardingOffIn("/"),
         Interfaces = { Interfaces() },
+        NeedsReboot = DueReboot.IsAnnounced,
     };
 
     private IEnumerable<KernelPart> Parts() =>

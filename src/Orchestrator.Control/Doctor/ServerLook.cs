@@ -31,6 +31,7 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Ide
             Troubles = { supervisor.Troubles },
             LacksRestic = !ResticSettings.IsInstalled,
             ReplacedLibraries = { Linux.ReplacedLibraries.Of(Environment.ProcessId) },
+            NeedsReboot = Linux.DueReboot.IsAnnounced,
             OutdatedRestic = outdated ?? "",
             TookMs = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
