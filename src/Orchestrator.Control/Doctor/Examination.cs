@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Sources;
 using Orchestrator.Control.Store;
@@ -65,6 +66,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             Findings = { FindPresent(work) },
             Questions = { OpenQuestions.Of(state, NowMs) },
             Backups = { DataBackups.Of(state) },
+            Survival = work.Get<ForecastLoop>().Newest,
         };
     }
 
@@ -89,7 +91,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 BackupChecks.OfServers(state.Cluster, await servers),
                 (await servers).SelectMany(each => LoopFindings.Of(each.Member.Hostname, each.Facts?.Troubles ?? [])),
             },
-            Questions = { OpenQuestions.Of(state, NowMs) },
+            Questions = { OpenQuestions.Of(state, NowMs), RebootChecks.Of(nodes, await servers) },
             Backups = { DataBackups.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

@@ -22,6 +22,10 @@ internal sealed class HistoryRecorder(
 
     public HistoryBatch Newest { get; private set; } = new();
 
+    /// <summary>The newest measurements by node id. Unlike <see cref="Newest"/>, they leave out no replica.</summary>
+    public IReadOnlyDictionary<string, NodeCounters> Counters { get; private set; } =
+        new Dictionary<string, NodeCounters>();
+
     public VersionRequests Versions { get; private set; } = VersionRequests.None;
 
     /// <summary>The problems of routes and of the history itself.</summary>
@@ -54,13 +58,13 @@ internal sealed class HistoryRecorder(
             for (var (counters, stepMs) = (new Dictionary<string, NodeCounters>(), HistoryTier.All[0].StepMs); ;)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(stepMs * 1.5 - NowMs % stepMs), time, cancellation);
-                counters = await MeasureAsync(counters, cancellation);
+                Counters = counters = await MeasureAsync(counters, cancellation);
             }
         }
         finally
         {
             (Newest, Findings, FullDisks, _routeSteps) = (new(), [], [], []);
-            Versions = VersionRequests.None;
+            (Versions, Counters) = (VersionRequests.None, new Dictionary<string, NodeCounters>());
             exported.Publish([]);
         }
     }

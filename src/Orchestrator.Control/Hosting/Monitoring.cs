@@ -5,6 +5,7 @@ using Orchestrator.Control.Doctor;
 using Orchestrator.Control.History;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Metrics;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
@@ -52,6 +53,7 @@ internal sealed class Monitoring : IAsyncDisposable
         work.AddLoop("history of events", _recorder.RecordEventsAsync);
         work.AddLoop("history of metrics", _recorder.RecordMetricsAsync);
         work.AddLoop("alerts", stop => _alerts.RunAsync(work, () => FindForAlerts(work), stop));
+        work.AddLoop("forecasts", work.Keep(new ForecastLoop(work, () => _recorder.Counters)).RunAsync);
     }
 
     public ValueTask DisposeAsync()

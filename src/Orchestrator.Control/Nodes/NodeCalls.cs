@@ -32,9 +32,10 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
             update.DrainDeadlineMs = request.DrainDeadlineMs;
         var change = new Change { Operations = { new Operation { UpdateNode = update } } };
         var consent = new Consent(request.Accept, request.Asks);
+        var stops = await FindStopsAsync(node, request, cancellation);
         var (result, warnings) = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return result.Refusal is not null ? throw Refusals.Of(result.Refusal)
-            : new UpdateNodeResponse { Node = store.State.Nodes[node.Id], Warnings = { warnings } };
+            : new UpdateNodeResponse { Node = store.State.Nodes[node.Id], Warnings = { stops, warnings } };
     }
 
     public async Task<RemoveNodeResponse> RemoveAsync(
@@ -65,5 +66,16 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
         var answer = new RemoveNodeResponse { Warnings = { HeldReplica.WarnOfRemoval(store.State, node) } };
         var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         return result.Refusal is null ? answer : throw Refusals.Of(result.Refusal);
+    }
+
+    private async Task<IEnumerable<string>> FindStopsAsync(
+        Node node, UpdateNodeRequest request, CancellationToken cancellation)
+    {
+        if (request is not { Availability: Availability.Drain, IsForeseen: false, DrainDeadlineMs: >= 0 })
+            return [];
+        var drain = new ForecastDrainRequest { Nodes = { node.Id } };
+        if (request.HasDrainDeadlineMs)
+            drain.DeadlineMs = request.DrainDeadlineMs;
+        return (await new ForecastCalls(store, proposals, leader).DrainAsync(drain, cancellation)).Stops;
     }
 }

@@ -14,6 +14,9 @@ internal static class NodeMethods
         api.Read<ListNodesRequest, ListNodesResponse>("Api/ListNodes", (state, _) => nodes.List(state));
         api.Unary<UpdateNodeRequest, UpdateNodeResponse>("Api/UpdateNode", nodes.UpdateAsync);
         api.Unary<RemoveNodeRequest, RemoveNodeResponse>("Api/RemoveNode", nodes.RemoveAsync);
+        var forecasts = new ForecastCalls(parts.Store, parts.Proposals, parts.Leader);
+        api.Unary<ForecastLossRequest, Forecast>("Api/ForecastLoss", (r, _, stop) => forecasts.LoseAsync(r, stop));
+        api.Unary<ForecastDrainRequest, Forecast>("Api/ForecastDrain", (r, _, stop) => forecasts.DrainAsync(r, stop));
         var others = new UnlockedServers(parts.HeldKey, parts.Identity, parts.Store);
         new DispatcherEndpoint(parts.Leader, new ReplicaSecrets(parts.Store, parts.Key), logins, others).Bind(api);
     }

@@ -200,6 +200,7 @@ internal static class MethodTable
     private static MethodRow[] Cluster() =>
     [
         List("Api/ListNodes"), List("Api/GetWeb"), OnCluster("Api/Examine", View),
+        OnCluster("Api/ForecastLoss", View), OnCluster("Api/ForecastDrain", Operate),
         List<GetClusterInfoRequest>("Api/GetClusterInfo", View, r => r.Tokens ? "read the join tokens" : null) with
         {
             AtLeader = false,

@@ -27,6 +27,7 @@ internal static class MethodCases
           Histories/ReadRollout 'service':'shop/web'
         viewer cluster
           Api/Examine; Api/ListRegistry; Api/ListReplacedFiles; Histories/ReadMetrics 'subject':'node:a'
+          Api/ForecastLoss
         operator any
           GitSources/PauseSource; GitSources/SyncSource
         operator shop
@@ -37,7 +38,7 @@ internal static class MethodCases
           Api/StopStack 'name':'shop'; Api/StartStack 'name':'shop'; Api/WakeService 'service':'shop/web'
         operator cluster
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
-          LocalDryRuns/Remove 'pruneCache':{}; Api/MoveVolumesAway 'node':'none'
+          LocalDryRuns/Remove 'pruneCache':{}; Api/MoveVolumesAway 'node':'none'; Api/ForecastDrain
         deployer any
           GitSources/AddSource; GitSources/UpdateSource; GitSources/RemoveSource; GitSources/RotateSourceKey
           GitSources/ApproveRun; GitSources/SetSourceVariables; Builders/Choose

@@ -1,5 +1,4 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Status;
 using Xunit;
@@ -25,18 +24,6 @@ public sealed class FailureAccountTests
         var account = FailureAccount.Of(stack, progress);
 
         Assert.Equal((crashed.Id, "shop/web is down"), (account.Witness?.Id, account.Serving));
-    }
-
-    [Fact]
-    public void A_drain_names_the_volume_that_stops_a_service()
-    {
-        _cluster.Apply(Specs.Service("db").Mount("data"), Specs.Service("web"));
-        var drain = new UpdateNode { NodeId = "a", Availability = Availability.Drain };
-
-        var found = ChangeFindings.Of(
-            _cluster.State, new Change { Operations = { new Operation { UpdateNode = drain } } }, ChangeFacts.None);
-
-        Assert.Equal("shop/db.1 stops, because volume shop_data stays on a", Assert.Single(found).Problem);
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Tests.Model.Planning;
 using Orchestrator.Tests.Model.Risks;
 using Xunit;
 
@@ -69,11 +69,9 @@ public sealed class BoundDirectoryTests
     public void A_drain_announces_an_outage_only_for_changed_files(bool isUnchanged, int notes)
     {
         Start("a b", Mounting("web"));
-        _cluster.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsUnchanged = isUnchanged } };
+        var facts = Fake.Facts() with { UnchangedPaths = isUnchanged ? [("a", Site)] : [] };
 
-        var drain = new UpdateNode { NodeId = "a", Availability = Availability.Drain };
-
-        Assert.Equal(notes, _cluster.Find(new Operation { UpdateNode = drain }).Count);
+        Assert.Equal(notes, Fake.AfterDrain("a", facts: facts).Stops.Count);
     }
 
     private static ServiceSpec Mounting(string name, string target = "/site", bool onlyReads = false) =>

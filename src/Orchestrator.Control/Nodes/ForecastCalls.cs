@@ -1,0 +1,83 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Checks;
+using Orchestrator.Model.Planning;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.Nodes;
+
+/// <summary>Answers what the loss or the drain of machines would do.</summary>
+internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, Leader leader)
+{
+    private const int MaxNames = 1000, MaxSurveyed = 200;
+    private const long MaxDeadlineMs = 31_536_000_000;
+
+    public async Task<Forecast> LoseAsync(ForecastLossRequest request, CancellationToken cancellation)
+    {
+        CheckCount("machines", request.Machines.Count);
+        var (state, facts) = await ReadAsync(cancellation);
+        var machines = request.Machines.Select(name => Find(state, name)).Aggregate((all, next) => all.With(next));
+        return new Forecaster(state, facts).Lose(machines);
+    }
+
+    public async Task<Forecast> DrainAsync(ForecastDrainRequest request, CancellationToken cancellation)
+    {
+        CheckCount("nodes", request.Nodes.Count);
+        if (request.DeadlineMs < 0)
+            throw Refusals.Invalid($"the deadline is {request.DeadlineMs} ms; it must be 0 or more");
+        var (state, facts) = await ReadAsync(cancellation);
+        var nodes = request.Nodes.Select(name => Lookup.Node(state, name)).DistinctBy(node => node.Id).ToList();
+        var unchanged = await Task.WhenAll(nodes.Select(node => FindUnchangedAsync(state, node, cancellation)));
+        facts = facts with { UnchangedPaths = [.. unchanged.SelectMany(each => each)] };
+        long? deadlineMs = request.HasDeadlineMs ? Math.Min(request.DeadlineMs, MaxDeadlineMs) : null;
+        var forecast = new Forecaster(state, facts).Drain(nodes, deadlineMs, request.MovesVolumes);
+        // The findings of a drain are about the data that it leaves behind.
+        if (request is { Checks: true, MovesVolumes: false })
+            await CheckAsync(nodes, new Consent(request.Accept), forecast, cancellation);
+        return forecast;
+    }
+
+    private static void CheckCount(string field, int count)
+    {
+        if (count is 0 or > MaxNames)
+            throw Refusals.Invalid($"{field} has {count} names; it must have 1 to {MaxNames}");
+    }
+
+    private static MachineSet Find(ClusterState state, string name) =>
+        MachineSet.Find(state, name) is { IsEmpty: false } found ? found : throw Refusals.NotFound(
+            $"no machine has the name or the label '{ShortText.Line(name, 200)}'; write a hostname, or a label such "
+            + "as zone=a (`orc node ls` lists them)");
+
+    private async Task<(ClusterState State, ForecastFacts Facts)> ReadAsync(CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        var state = store.State;
+        return (state, work.Get<ForecastLoop>().ReadFacts(state));
+    }
+
+    // The state learns of an unchanged directory only when its replica has ended.
+    private async Task<IEnumerable<(string NodeId, string Path)>> FindUnchangedAsync(
+        ClusterState state, Node node, CancellationToken cancellation)
+    {
+        var paths = state.ReplicasOn(node.Id).All.Values.Where(replica => replica.IsLive())
+            .SelectMany(replica => BoundDirectories.MountedBy(replica.Spec)).Distinct().Take(MaxSurveyed).ToList();
+        if (paths.Count == 0 || proposals.Gate.AskNode is not { } ask)
+            return [];
+        var surveys = await ask(node, Surveys.RequestFor(state, node, paths), cancellation);
+        return surveys.Where(survey => survey.Value.IsUnchanged).Select(survey => (node.Id, survey.Key));
+    }
+
+    private async Task CheckAsync(List<Node> nodes, Consent consent, Forecast forecast, CancellationToken cancellation)
+    {
+        var drains = nodes.Select(node => new UpdateNode { NodeId = node.Id, Availability = Availability.Drain });
+        var change = new Change { Operations = { drains.Select(drain => new Operation { UpdateNode = drain }) } };
+        var findings = (await proposals.Gate.FindAsync(change, ChangeFacts.None, cancellation))
+            .ToLookup(consent.IsLackingFor);
+        forecast.Warnings.Add(ChangeGate.WarningsOf(findings[false], consent));
+        forecast.Refusals.Add(findings[true].Select(consent.Describe));
+    }
+}
