@@ -16,6 +16,9 @@ internal sealed record ClusterStatus(
     /// <summary>The number of problems of other stacks that are left out.</summary>
     public int OtherProblems { get; init; }
 
+    /// <summary>Whether the cluster survives each single machine. It is null if the servers do not tell.</summary>
+    public Survival? Survival { get; init; }
+
     public static async Task<ClusterStatus> ReadAsync(Session session, CancellationToken stop)
     {
         using var watch = session.Api.WatchCluster(new Nothing(), cancellationToken: stop);
@@ -41,7 +44,10 @@ internal sealed record ClusterStatus(
         return new ClusterStatus(
             null, MachineRow.ListAll(info, seen.Nodes), services,
             [.. found.Concat(unexplained.Select(Describe)).OrderByDescending(finding => finding.Outage)],
-            known?.Questions ?? [], known?.Backups);
+            known?.Questions ?? [], known?.Backups)
+        {
+            Survival = known?.Survival,
+        };
     }
 
     /// <summary>Keeps one stack, and the problems that concern all stacks.</summary>
@@ -53,7 +59,7 @@ internal sealed record ClusterStatus(
             [.. Questions.Where(question => question.Stack == stack)],
             Backups?.Where(data => data.Kind == SavedKind.Volume && data.Stack == stack).ToList())
         {
-            OtherProblems = Problems.Count - problems.Count,
+            OtherProblems = Problems.Count - problems.Count, Survival = Survival,
         };
     }
 

@@ -10,6 +10,7 @@ namespace Orchestrator.Cli.Daily;
 internal sealed class StatusText(ClusterStatus status, TimeProvider time, int width)
 {
     private const int MachinesShown = 8, ProblemsShown = 8;
+    private const long FreshMs = 120_000;
 
     public string Write()
     {
@@ -17,7 +18,7 @@ internal sealed class StatusText(ClusterStatus status, TimeProvider time, int wi
         [
             status.Stack is null && status.Machines.Count <= MachinesShown ? WriteMachines(status.Machines) : "",
             status.Stack is null ? WriteStacks() : WriteServices(),
-            SumMachines() + SumBackups(),
+            SumMachines() + SumBackups() + SumForecast(),
             string.Concat(status.Questions.Take(ProblemsShown).Select(question => Write("?", question))),
             WriteProblems(),
         ];
@@ -78,6 +79,15 @@ internal sealed class StatusText(ClusterStatus status, TimeProvider time, int wi
         return Wrap(saved.Count == wanted.Count ? $"Backups: all are at most {age} old"
             : $"Backups: at most {age} old, but {wanted.Count - saved.Count} of {wanted.Count} are missing; "
                 + "`orc doctor` lists them");
+    }
+
+    // A large cluster needs minutes for the forecasts of all its machines.
+    private string SumForecast()
+    {
+        if (status.Survival is not { } survival)
+            return "";
+        var isOld = time.GetUtcNow().ToUnixTimeMilliseconds() - survival.AtMs > FreshMs;
+        return Wrap($"Forecast{(isOld ? $" from {Text.Age(survival.AtMs, time)} ago" : "")}: {survival.Summary}");
     }
 
     private string WriteProblems()

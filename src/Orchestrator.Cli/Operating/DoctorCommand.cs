@@ -22,10 +22,17 @@ internal static class DoctorCommand
     {
         var alone = Flag.Switch("--machine", "examine only this machine, even if it is in a cluster");
         var strict = Flag.Switch("--strict", "also fail for reminders, such as a token that expires soon");
-        return shell.On(
-            new Command("doctor", "Examine the cluster or this machine, and suggest what to do") { alone, strict },
-            async (session, parse, cancellation) =>
+        var without = Flag.Many(
+            "--without", "NODE|LABEL=VALUE",
+            "instead tell what the loss of these machines would do; only --strict fails for an outage (repeatable)");
+        var command = new Command("doctor", "Examine the cluster or this machine, and suggest what to do")
+            { alone, strict, without };
+        return shell.On(command, async (session, parse, cancellation) =>
         {
+            if (parse.GetValue(without) is [_, ..] lost)
+                return parse.GetValue(alone)
+                    ? throw new RefusedException("--without asks the cluster, so leave out --machine", ExitCode.Usage)
+                    : await ForecastAsync(session, lost, parse.GetValue(strict), cancellation);
             var request = new ExamineRequest { Strict = parse.GetValue(strict) };
             var response = parse.GetValue(alone) ? await MachineAsync(cancellation)
                 : await ClusterAsync(session, request, cancellation) ?? await MachineAsync(cancellation);
@@ -33,6 +40,15 @@ internal static class DoctorCommand
                 session.Json ? JsonOutput.Text(JsonOutput.Of(response)) : Describe(response, session.Time));
             return response.Findings.Count == 0 ? ExitCode.Done : ExitCode.Failed;
         });
+    }
+
+    private static async Task<int> ForecastAsync(
+        Session session, string[] lost, bool isStrict, CancellationToken cancellation)
+    {
+        var forecast = await session.Api.ForecastLossAsync(
+            new ForecastLossRequest { Machines = { lost } }, cancellationToken: cancellation);
+        ForecastView.Show(session, forecast, "Without");
+        return isStrict && !forecast.Survives ? ExitCode.Failed : ExitCode.Done;
     }
 
     /// <summary>Examines the whole cluster. Returns null if this machine knows no cluster.</summary>
@@ -66,7 +82,12 @@ internal static class DoctorCommand
     private static async Task<ExamineResponse> MachineAsync(CancellationToken cancellation)
     {
         var facts = MachineFacts.Parser.ParseFrom(await AskDaemonAsync(cancellation));
-        return new ExamineResponse { Examined = { Environment.MachineName }, Findings = { MachineChecks.Of(Environment.MachineName, facts) } };
+        var name = Environment.MachineName;
+        return new ExamineResponse
+        {
+            Examined = { name }, Findings = { MachineChecks.Of(name, facts) },
+            Questions = { RebootChecks.Of(name, facts) },
+        };
     }
 
     private static async Task<byte[]> AskDaemonAsync(CancellationToken cancellation)

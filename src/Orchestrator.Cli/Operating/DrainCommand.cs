@@ -27,31 +27,46 @@ internal static class DrainCommand
             "drain", "Move all replicas away from nodes: each one starts elsewhere before it stops here")
             { names, wait, deadline, moves };
         consent.AddTo(command);
+        var dryRun = DryRunOption.AddTo(command, "tell what would become of each service, and change nothing");
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var nodes = parse.GetRequiredValue(names);
-            var limit = parse.GetValue(deadline);
-            foreach (var name in nodes)
-            {
-                if (parse.GetValue(moves))
-                    await MoveVolumesAsync(session, parse, consent, name, nodes, cancellation);
-                var request = new UpdateNodeRequest { Node = name, Availability = Availability.Drain };
-                request.Asks = consent.Asks(session, parse);
-                if (limit >= TimeSpan.Zero)
-                    request.DrainDeadlineMs = (long)limit.TotalMilliseconds;
-                var answer = await consent.CallAsync(
-                    session, parse, request.Accept,
-                    () => session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync,
-                    cancellation);
-                session.Warn(answer.Warnings);
-                session.Out.WriteLine($"node {name} is drained: its replicas are being replaced elsewhere"
-                    + (limit >= TimeSpan.Zero
-                        ? $"; those still there after {Amount.Seconds((long)limit.TotalMilliseconds)} will be stopped"
-                        : ""));
-            }
+            var drain = new ForecastDrainRequest { Nodes = { nodes }, MovesVolumes = parse.GetValue(moves) };
+            if (parse.GetValue(deadline) is var limit && limit >= TimeSpan.Zero)
+                drain.DeadlineMs = (long)limit.TotalMilliseconds;
+            if (parse.GetValue(dryRun))
+                return await DrainForecast.ShowAsync(session, drain, consent.Read(parse), cancellation);
+            await DrainAsync(session, parse, consent, drain, cancellation);
             await WarnOfLastAsync(session, cancellation);
             return parse.GetValue(wait) ? await new DrainWait(session, nodes).RunAsync(cancellation) : ExitCode.Done;
         });
+    }
+
+    private static async Task DrainAsync(
+        Session session, ParseResult parse, ConsentOptions consent, ForecastDrainRequest drain,
+        CancellationToken cancellation)
+    {
+        var forecast = await DrainForecast.TryWarnAsync(session, drain, cancellation);
+        foreach (var name in drain.Nodes)
+        {
+            if (drain.MovesVolumes)
+                await MoveVolumesAsync(session, parse, consent, name, [.. drain.Nodes], cancellation);
+            var request = new UpdateNodeRequest
+            {
+                Node = name, Availability = Availability.Drain, Asks = consent.Asks(session, parse),
+                IsForeseen = forecast is not null,
+            };
+            if (drain.HasDeadlineMs)
+                request.DrainDeadlineMs = drain.DeadlineMs;
+            var answer = await consent.CallAsync(
+                session, parse, request.Accept,
+                () => session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync,
+                cancellation);
+            session.Warn(answer.Warnings);
+            var end = drain.HasDeadlineMs
+                ? $"; those still there after {Amount.Seconds(drain.DeadlineMs)} will be stopped" : "";
+            session.Out.WriteLine($"node {name} is drained: {DrainForecast.Describe(forecast)}{end}");
+        }
     }
 
     private static Task<int> MoveVolumesAsync(

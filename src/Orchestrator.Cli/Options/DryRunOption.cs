@@ -16,7 +16,15 @@ internal static class DryRunOption
         this Shell shell, Command command, Func<DryRun, ParseResult, Task> list,
         Func<Session, ParseResult, CancellationToken, Task<int>> run)
     {
-        var dryRun = Flag.Switch(Name, "list what would happen, and change nothing");
+        var dryRun = AddTo(command, "list what would happen, and change nothing");
+        return shell.On(command, (session, parse, stop) =>
+            parse.GetValue(dryRun) ? ListAsync(new DryRun(session, stop), parse, list) : run(session, parse, stop));
+    }
+
+    /// <summary>Adds only the flag, for a command whose dry run has its own output.</summary>
+    public static Option<bool> AddTo(Command command, string description)
+    {
+        var dryRun = Flag.Switch(Name, description);
         command.Add(dryRun);
         command.Validators.Add(result =>
         {
@@ -24,9 +32,12 @@ internal static class DryRunOption
             if (result.Children.OfType<OptionResult>().FirstOrDefault(HasFlagAsValue) is { } taker)
                 result.AddError($"{taker.Option.Name} needs a value before {Name}.");
         });
-        return shell.On(command, (session, parse, stop) =>
-            parse.GetValue(dryRun) ? ListAsync(new DryRun(session, stop), parse, list) : run(session, parse, stop));
+        return dryRun;
     }
+
+    public static RefusedException RefuseEarlierRelease() => new RefusedException(
+        "--dry-run needs release 0.7.0 or later on the servers and agents, so nothing was changed; "
+        + "`orc cluster info` and `orc node ls` show their versions");
 
     /// <summary>Lists the steps for each name, and ends at the first refusal, as the real command does.</summary>
     public static Func<DryRun, ParseResult, Task> ForEach(
@@ -47,9 +58,7 @@ internal static class DryRunOption
         }
         catch (RpcException e) when (Session.IsUnknownMethod(e))
         {
-            throw new RefusedException(
-                "--dry-run needs release 0.7.0 or later on the servers and agents, so nothing was changed; "
-                + "`orc cluster info` and `orc node ls` show their versions");
+            throw RefuseEarlierRelease();
         }
         catch (Exception e) when (e is RpcException or RefusedException && dryRun.Result.Steps.Count > 0)
         {

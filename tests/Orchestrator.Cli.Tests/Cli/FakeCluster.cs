@@ -61,6 +61,9 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public List<Finding> Findings { get; } = [];
 
+    /// <summary>The answer for each loss and drain. Null stands for a release without forecasts.</summary>
+    public Forecast? Forecast { get; set; }
+
     public BackupRecord Backups { get; } = new();
 
     public RestoreResult Restored { get; } = new RestoreResult();
@@ -177,6 +180,12 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) =>
         Answer(request, new UpdateNodeResponse { Node = new Node { Hostname = request.Node, Labels = { request.SetLabels } } });
+
+    public override Task<Forecast> ForecastLoss(ForecastLossRequest request, ServerCallContext context) =>
+        Forecast is null ? base.ForecastLoss(request, context) : Answer(request, Forecast);
+
+    public override Task<Forecast> ForecastDrain(ForecastDrainRequest request, ServerCallContext context) =>
+        Forecast is null ? base.ForecastDrain(request, context) : Answer(request, Forecast);
 
     public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) =>
         Answer(request, new UpdateClusterResponse

@@ -44,6 +44,17 @@ public sealed class StatusTests
 
         """, Write(Status));
 
+    [Theory, InlineData(0, "Forecast"), InlineData(5, "Forecast from 5 m ago")]
+    public void The_forecast_is_one_line_and_no_problem(int minutes, string label)
+    {
+        var atMs = _time.GetUtcNow().AddMinutes(-minutes).ToUnixTimeMilliseconds();
+        _known.Survival = new Survival { Summary = "without two, blog/db would stop", AtMs = atMs };
+
+        Assert.EndsWith($"\n{label}: without two, blog/db would stop\n\nEverything is fine.\n", Write(Status));
+        var json = StatusJson.Of(Status);
+        Assert.Equal((true, false), ((bool)json["ok"]!, (bool)json["forecast"]!["survives"]!));
+    }
+
     [Fact]
     public void A_service_that_is_down_is_a_problem_even_before_its_alert()
     {
