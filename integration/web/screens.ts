@@ -73,6 +73,18 @@ async function operate(page: Page): Promise<void> {
   }
 }
 
+async function foresee(page: Page): Promise<void> {
+  const deploy = { placement: { constraints: ["node.hostname==agent3"] } };
+  await apply("bound", { services: { app: serviceOf("sleep 9999", { deploy }) } });
+  await page.goto(`${url}#/`);
+  await awaitText(page, /Forecast: without \w+, .* would/);
+  await page.goto(`${url}#/machine/agent3`);
+  await press(page, "Drain");
+  await awaitText(page.getByRole("dialog"), "bound/app stops, because");
+  await page.keyboard.press("Escape");
+  await orc("stack", "rm", "bound");
+}
+
 async function watchFlood(page: Page): Promise<void> {
   await apply("flood", { services: { loud: serviceOf("while sleep 0.1; do seq 12000; done") } });
   await page.goto(`${url}#/services/flood/loud`);
@@ -114,7 +126,7 @@ await withBrowser(async (page) => {
   await page.goto(await orc("dashboard", "--url", url));
   await inspect(page, "empty", "No stack runs yet");
   await applyExamples();
-  for (const step of [visitAll, operate, watchFlood, becomeViewer]) await step(page);
+  for (const step of [visitAll, operate, foresee, watchFlood, becomeViewer]) await step(page);
   proxy.kill("SIGSTOP");
   await inspect(page, "stale", "This page is stale");
   proxy.kill("SIGCONT");

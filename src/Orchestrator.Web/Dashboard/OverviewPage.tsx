@@ -6,6 +6,7 @@ import { parentOf } from "./api/names";
 import { may } from "./api/session";
 import { type Metric, type UsageOf, useUsage } from "./api/usage";
 import { useCall } from "./api/useCall";
+import { SurvivalNote } from "./machines/forecasts";
 import { MachineTable } from "./machines/MachineTable";
 import { PreviewList } from "./previews/PreviewList";
 import { type Preview, previewsOf } from "./previews/previews";
@@ -61,6 +62,7 @@ export function OverviewPage() {
       </Loaded>
       {services.length === 0 && steps}
       <Totals services={services} troubled={troubled} usage={usage} />
+      {may("view") && services.length > 0 && <SurvivalNote />}
       {stacks.size === 0 && (
         <div class="card">
           <Empty>{filter ? "No service has such a name." : "No stack runs yet."}</Empty>

@@ -10,6 +10,7 @@ import { Notice } from "../ui/Loaded";
 import { Meter, Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { actionColumn, type Column, numberColumn, Table, textColumn } from "../ui/Table";
+import { DrainStops } from "./forecasts";
 
 type Machine = Message<"Node">;
 
@@ -98,6 +99,7 @@ export function DrainAction({ node }: { node: Machine }) {
           : "The replicas move to other machines, and this one gets no new ones. Those that fit nowhere else stop."}
       </p>
       {!isDrained && hosted.length > 0 && <p>These services run here: {hosted.join(", ")}.</p>}
+      {!isDrained && !wasLast && <DrainStops nodeId={node.id} />}
       {!isDrained && (
         <p>
           Only volumes with a standby move, too. A replica with another named volume here stops until you{" "}
