@@ -177,12 +177,16 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     }
 
     private OrderlyStop OrderlyStopOf(
-        AgentProcess process, ServerChannel servers, ReplicaTable replicas, NodeLease lease, ILogger logger)
+        AgentProcess process, ServerChannel servers, ReplicaTable replicas, NodeLease lease, Ingress http,
+        ILogger logger)
     {
         var dispatcher = new Dispatcher.DispatcherClient(servers);
         async Task AnnounceAsync(PlannedStop stop, CancellationToken limit) =>
             await dispatcher.AnnounceNodeStopAsync(process.Announce(stop), cancellationToken: limit);
-        return new OrderlyStop(_standby, replicas, lease, AnnounceAsync, options.Time, logger);
+        return new OrderlyStop(_standby, replicas, lease, AnnounceAsync, options.Time, logger)
+        {
+            LeaveBalancers = http.BeginShutdown,
+        };
     }
 
     private Ingress IngressOf(Dispatcher.DispatcherClient dispatcher, Challenges challenges, ILogger logger)
@@ -301,7 +305,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var session = new SessionLoop(
             new Dispatcher.DispatcherClient(servers), node, replicas, pulls, reports, lease, options.Time,
             Random.Shared, logger);
-        _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, logger);
+        _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, dataPlane.Http, logger);
         await _trials.AwaitFirstAsync();
         var tunnel = Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket);
         var doubtful = new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger);

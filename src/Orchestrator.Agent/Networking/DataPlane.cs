@@ -34,7 +34,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         Ipv6Ports ipv6)
     {
         (_underlay, _table, _dns, _kept, Networks) = (underlay, table, dns, new(path), networks);
-        _innerRoutes = http.Inner;
+        (_innerRoutes, Http) = (http.Inner, http);
         Publisher = new(_assigned, _containers, _guests, networks, table, dns, http, ipv6);
         Drainer = new(networks, table);
         Egress = new EgressGuard(dns.Host, TimeProvider.System);
@@ -42,6 +42,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     }
 
     public NodeNetworks Networks { get; }
+
+    public Ingress Http { get; }
 
     public BridgeNetworks Bridges { get; }
 

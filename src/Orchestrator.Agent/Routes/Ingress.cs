@@ -37,6 +37,8 @@ internal sealed class Ingress : IAsyncDisposable
     private TaskCompletionSource _nextStep = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _pause = Pauses.First;
     private long _startedMs, _checkedMs;
+    private bool? _isDrained;
+    private bool _isShuttingDown;
     private volatile string? _trouble;
 
     /// <param name="directory">The directory for the sockets by which the agent and the processes communicate.</param>
@@ -144,6 +146,24 @@ internal sealed class Ingress : IAsyncDisposable
             Hand(certificate);
     }
 
+    /// <summary>Lets the node tell load balancers whether it is drained.</summary>
+    public void FollowDrain(bool isDrained)
+    {
+        if (_isDrained == isDrained)
+            return;
+        _isDrained = isDrained;
+        TellReadiness();
+    }
+
+    /// <summary>Lets the node tell load balancers that it shuts down.</summary>
+    /// <returns>The time that they need to notice it. It is zero if none has asked lately.</returns>
+    public TimeSpan BeginShutdown()
+    {
+        _isShuttingDown = true;
+        TellReadiness();
+        return Current?.Status.IsWatched == true ? IngressSettings.Parse(_launcher.Settings).LeaveAfter : TimeSpan.Zero;
+    }
+
     /// <summary>Returns the metrics in Prometheus' text format.</summary>
     public async Task<ByteString> MetricsAsync() => Current is { } current ? await current.MetricsAsync() : ByteString.Empty;
 
@@ -195,6 +215,19 @@ internal sealed class Ingress : IAsyncDisposable
         lock (_lock)
             foreach (var process in _processes)
                 process.Send(new IngressMessage { Certificate = certificate });
+    }
+
+    // A restarted agent knows of no drain until it hears a leader, so the process keeps what it was told before.
+    private void TellReadiness()
+    {
+        lock (_lock)
+            foreach (var process in _processes)
+            {
+                if (_isDrained is { } isDrained)
+                    process.Send(new IngressMessage { Drained = isDrained });
+                if (_isShuttingDown)
+                    process.Send(new IngressMessage { ShuttingDown = true });
+            }
     }
 
     private void Adopt()
@@ -279,6 +312,7 @@ internal sealed class Ingress : IAsyncDisposable
         var next = await Task.Run(Start);
         next.Send(new IngressMessage { Ports = _ports.Message }, _ports.Sockets);
         Add(next);
+        TellReadiness();
         await next.ApplyAsync(_setup!);
         foreach (var certificate in _certificates.Loaded)
             next.Send(new IngressMessage { Certificate = certificate });

@@ -126,6 +126,7 @@ internal sealed class AgentSession(
         lease.Pauses.Hear(acknowledged.ClusterMs);
         lease.Confirm(acknowledged.ConfirmedSentMs, canCommit: !acknowledged.CannotCommit);
         _isMeasuring = acknowledged.Measure;
+        node.FollowDrain(acknowledged.Drained);
         if (node.FollowAuthority(acknowledged.AuthorityStep) != (register.Description?.AuthorityStep ?? 0))
             throw new IOException("this node has followed the rotation of the CA, and connects again");
         if (node.TunnelKey != (register.Description?.WireguardKey ?? ""))

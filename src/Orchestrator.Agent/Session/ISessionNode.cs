@@ -34,6 +34,9 @@ internal interface ISessionNode
     /// <returns>The step of the certificate that the node has now.</returns>
     int FollowAuthority(int step);
 
+    /// <summary>Lets the node tell load balancers whether it is drained.</summary>
+    void FollowDrain(bool isDrained);
+
     /// <summary>Prepares the next session after one has failed, usually with another server.</summary>
     Task MoveOnAsync(Exception failure, CancellationToken cancellationToken);
 

@@ -120,6 +120,8 @@ internal sealed class SessionNode(
         return Authority.Step;
     }
 
+    public void FollowDrain(bool isDrained) => dataPlane.Http.FollowDrain(isDrained);
+
     public async Task MoveOnAsync(Exception failure, CancellationToken cancellationToken)
     {
         if (Process.IsRefused(failure))

@@ -19,6 +19,9 @@ internal sealed class OrderlyStop(
     private const long AnnounceMs = 5000, OrderMs = 3000, QuietMs = 5000, WholeMs = 100_000, PollMs = 100;
     private const long LeaderlessMs = 8000, ReportMs = 300;
 
+    /// <summary>Tells load balancers to avoid this node, and returns the time that they need to notice it.</summary>
+    public Func<TimeSpan> LeaveBalancers { private get; init; } = () => TimeSpan.Zero;
+
     private IEnumerable<ReplicaRunner> Writers =>
         replicas.All.Where(replica => replica.Assignment.Spec.HasStandby() && replica.MayWrite);
 
@@ -39,10 +42,13 @@ internal sealed class OrderlyStop(
     private async Task ShutDownAsync(long endMs)
     {
         lease.Close();
+        var noticed = Task.Delay(LeaveBalancers(), time);
         if (standby.HasOrders && await standby.TryNoteShutdownAsync() is { } problem)
             logger.LogWarning("the shutdown cannot be recorded with the copies of volumes: {Problem}", problem);
         var isAnnounced = (HasLeader || standby.HasOrders) && await TryAnnounceAsync(PlannedStop.StopMachine);
         var isSent = standby.Owned.Count > 0 && await HandOverAsync(isAnnounced, endMs);
+        // The routes must be served until then, and they need this agent to follow the replicas that move.
+        await noticed;
         if (!isAnnounced)
             return;
         await UntilAsync(() => !Leaving.Any() || !HasLeader, endMs);

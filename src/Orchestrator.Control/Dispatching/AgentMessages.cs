@@ -61,7 +61,8 @@ internal sealed class AgentMessages(
         {
             session.Troubles = TroubleCheck.Check(heartbeat.Troubles, remarks);
             session.Acknowledge(
-                heartbeat, uses.IsWanted, clock.ClusterMs, store.State.Cluster?.AuthorityStep ?? 0, store.IsFull);
+                heartbeat, uses.IsWanted, clock.ClusterMs, store.State.Cluster?.AuthorityStep ?? 0, store.IsFull,
+                store.State.Nodes.GetValueOrDefault(session.NodeId)?.Availability == Availability.Drain);
         }
         if (message.Usage is { } usage)
             uses.Note(session.NodeId, UsageCheck.Check(store.State, session.NodeId, usage, remarks));

@@ -133,13 +133,14 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     /// <paramref name="measure"/>, the agent must report the resource use of its replicas.
     /// </summary>
     public void Acknowledge(
-        Heartbeat heartbeat, bool measure, long clusterMs, int authorityStep = 0, bool isFull = false) =>
+        Heartbeat heartbeat, bool measure, long clusterMs, int authorityStep = 0, bool isFull = false,
+        bool isDrained = false) =>
         _outbox.Writer.TryWrite(new ServerMessage
         {
             HeartbeatAck = new()
             {
                 ConfirmedSentMs = Beat.Hear(heartbeat.SentMs), Measure = measure, ClusterMs = clusterMs,
-                AuthorityStep = authorityStep, CannotCommit = isFull,
+                AuthorityStep = authorityStep, CannotCommit = isFull, Drained = isDrained,
             },
         });
 

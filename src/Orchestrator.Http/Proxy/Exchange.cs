@@ -58,6 +58,12 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
             && _routes.Previews.GetValueOrDefault(preview)?.Translate(Request.Host) is { } host)
             Request.ReplaceHost(host);
         Destination = FindIn(_routes);
+        // The checks of a load balancer are neither requests nor errors of a route.
+        if (gateway.AnswerCheck(Request, Destination) is { } readiness)
+        {
+            Destination = null;
+            return new ValueTask<OwnAnswer?>(readiness);
+        }
         isTls |= forwarding.SaysTls(Request.Head);
         return Destination is { Steps.Length: > 0 } destination
             ? RunStepsAsync(destination, isTls) : gateway.AnswerAsync(Request, Destination, isTls);

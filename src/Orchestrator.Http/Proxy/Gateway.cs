@@ -13,7 +13,7 @@ internal sealed class Gateway(
         RequestRecords records,
     HttpSettings settings)
 {
-    private const string Challenges = "/.well-known/acme-challenge/";
+    private const string Challenges = "/.well-known/acme-challenge/", OwnPaths = "/.well-known/orc";
 
     public RequestRecords Records => records;
 
@@ -26,6 +26,14 @@ internal sealed class Gateway(
     public Func<byte[]> Invitation { get; init; } = () => [];
 
     public RouteTable<HttpBackend> Routes => routes();
+
+    public required Readiness Readiness { get; init; }
+
+    /// <summary>Returns the answer to the check of a load balancer, or null for any other request. A route that names
+    /// the path itself keeps it.</summary>
+    public OwnAnswer? AnswerCheck(Request request, Destination<HttpBackend>? destination) =>
+        request.Path.SequenceEqual(Readiness.Path)
+        && destination?.Route.Path.StartsWith(OwnPaths, StringComparison.Ordinal) != true ? Readiness.Answer() : null;
 
     /// <summary>
     /// Returns the node's own response, such as a redirect or an error. Returns null if a replica must answer.

@@ -29,6 +29,9 @@ public sealed class HttpIngress : IAsyncDisposable
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2), s_idle = TimeSpan.FromSeconds(1);
     private static readonly RouteTable<HttpBackend> s_none = new([], [], address => new HttpBackend(address));
 
+    // The next request of a connection that was just opened or used may be on its way, and closing would lose it.
+    private static readonly TimeSpan IdleGrace = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<IPEndPoint, HttpBackend> _backends = [];
     private readonly Lock _updating = new();
     private readonly VersionRecords _versions = new VersionRecords();
@@ -66,6 +69,7 @@ public sealed class HttpIngress : IAsyncDisposable
         var gateway = new Gateway(() => _routes, challenge, records, settings)
         {
             TlsPort = () => _tls!.Bound > 0 ? _tls.Bound : tlsPort, Invitation = () => _invitation,
+            Readiness = Readiness,
         };
         var contexts = new ContextServer(gateway);
         var clientsMax = (int)Math.Clamp((FileDescriptors.ReadLimit() - OwnFiles) / FilesForEach, 1,
@@ -87,6 +91,8 @@ public sealed class HttpIngress : IAsyncDisposable
         _idle = Tick.Every(s_idle, CloseIdle);
         _opening = OpenAsync(_stop.Token);
     }
+
+    public Readiness Readiness { get; } = new Readiness(TimeProvider.System);
 
     /// <summary>The problems with this node's routes, as sentences for users.</summary>
     public IReadOnlyList<string> Troubles => [.. new[] { _plain.Trouble, _tls.Trouble }.OfType<string>(), .. _routes.IsEmpty ? [] : _shadowed];
@@ -164,10 +170,8 @@ public sealed class HttpIngress : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _opening;
-        // The next request of a connection that was just opened or used may be on its way, and closing would lose it.
-        var grace = TimeSpan.FromSeconds(2);
         await Task.WhenAll(
-            _http3.SetAsync(false), _plain.CloseAsync(patience, grace), _tls.CloseAsync(patience, grace));
+            _http3.SetAsync(false), _plain.CloseAsync(patience, IdleGrace), _tls.CloseAsync(patience, IdleGrace));
     }
 
     public async ValueTask DisposeAsync()
@@ -232,6 +236,11 @@ public sealed class HttpIngress : IAsyncDisposable
     {
         foreach (var backend in _backends.Values)
             backend.CloseIdle();
+        // A load balancer for TCP moves no open connection, so its client must connect again.
+        if (!Readiness.IsShuttingDown)
+            return;
+        _plain.EndConnections(IdleGrace);
+        _tls.EndConnections(IdleGrace);
     }
 
     private async ValueTask<SslStreamCertificateContext?> ChooseAsync(string name, CancellationToken cancellation) =>

@@ -47,6 +47,9 @@ internal sealed class HttpPort(Func<int> port, Func<int, Socket> listen, int cli
             await CloseAsync(() => Moment);
     }
 
+    /// <summary>Closes each present connection after its open requests. The port stays open.</summary>
+    public void EndConnections(TimeSpan grace) => _clients?.EndIdle(grace);
+
     /// <summary>Closes the port. Open requests get a short time to end.</summary>
     public async ValueTask DisposeAsync() => await CloseAsync(() => Moment);
 

@@ -112,6 +112,7 @@ public sealed class IngressProcess : IAsyncDisposable
         {
             Greet(link);
             _agent = link;
+            _ingress.Readiness.MeetAgent();
             while (link.Receive() is var (message, descriptors))
                 Handle(link, message, descriptors);
         }
@@ -119,7 +120,8 @@ public sealed class IngressProcess : IAsyncDisposable
         {
             _logger.LogError("the agent's message about HTTP routes cannot be read: {Message}", e.Message);
         }
-        Interlocked.CompareExchange(ref _agent, null, link);
+        if (Interlocked.CompareExchange(ref _agent, null, link) == link)
+            _ingress.Readiness.LoseAgent();
         link.Dispose();
     }
 
@@ -162,6 +164,12 @@ public sealed class IngressProcess : IAsyncDisposable
             case IngressMessage.KindOneofCase.InnerClient when descriptors is [var connection]:
                 _ingress.Adopt(connection, message.InnerClient);
                 break;
+            case IngressMessage.KindOneofCase.Drained:
+                _ingress.Readiness.SetDrained(message.Drained);
+                break;
+            case IngressMessage.KindOneofCase.ShuttingDown:
+                _ingress.Readiness.BeginShutdown();
+                break;
             case IngressMessage.KindOneofCase.Retire:
                 _retired.Cancel();
                 break;
@@ -175,6 +183,7 @@ public sealed class IngressProcess : IAsyncDisposable
     private IngressStatus Status(bool withMetrics = false)
     {
         var status = new IngressStatus { Applied = _setup.Number, Troubles = { _ingress.Troubles }, Http3Port = _ingress.Ports.Http3 };
+        status.IsWatched = _ingress.Readiness.IsWatched;
         foreach (var (service, requests) in _records.Passed)
             status.Passed[service] = requests;
         status.Routes.AddRange(_records.Routes);

@@ -9,6 +9,9 @@ public sealed record IngressSettings
 {
     private const long MemoryLeast = 64 << 20;
 
+    // The whole shutdown must fit into the time that the unit of systemd allows.
+    private const long MaxLeaveMs = 90_000;
+
     private static readonly Dictionary<string, (string Expected, Func<string, IngressSettings, IngressSettings?> Apply)> s_all = new(StringComparer.Ordinal)
     {
         ["max-connections"] = ("a number from 10 to 1000000", (text, s) => Number(text, 10, 1_000_000) is { } n ? s.With(h => h with { ConnectionsMax = n }) : null),
@@ -18,6 +21,8 @@ public sealed record IngressSettings
         ["idle-timeout"] = ("1s to 1h", (text, s) => Time(text) is { } t ? s.With(h => h with { IdleTimeout = t }) : null),
         ["stall-timeout"] = ("1s to 1h", (text, s) => Time(text) is { } t ? s.With(h => h with { StallTimeout = t }) : null),
         ["end-timeout"] = ("1s to 1h", (text, s) => Time(text) is { } t ? s.With(h => h with { EndTimeout = t }) : null),
+        ["leave-after"] = ("0s to 90s", (text, s) => Duration.TryParse(text, out var ms) && ms is >= 0 and <= MaxLeaveMs
+            ? s with { LeaveAfter = TimeSpan.FromMilliseconds(ms) } : null),
         ["trusted-proxies"] = ("addresses or networks such as 10.0.0.0/8, with commas between them",
             (text, s) => Networks(text) is { } n ? s.With(h => h with { TrustedProxies = n }) : null),
         ["proxy-protocol"] = ("on or off", (text, s) => text is "on" or "off" ? s.With(h => h with { ProxyProtocol = text == "on" }) : null),
@@ -32,6 +37,9 @@ public sealed record IngressSettings
     /// The memory limit of the process that serves HTTP routes. If it needs more, it is killed and started again.
     /// </summary>
     public long MemoryBytes { get; private init; } = 1L << 30;
+
+    /// <summary>The time for which a shutdown serves on, so that a load balancer can notice it.</summary>
+    public TimeSpan LeaveAfter { get; private init; } = TimeSpan.FromSeconds(45);
 
     /// <exception cref="FormatException">A setting is invalid. The message contains its name, its value, and the
     /// accepted values.</exception>

@@ -41,6 +41,10 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public int FollowAuthority(int step) => 0;
 
+    public void FollowDrain(bool isDrained)
+    {
+    }
+
     public Task MoveOnAsync(Exception failure, CancellationToken cancellationToken)
     {
         servers.MoveOn();

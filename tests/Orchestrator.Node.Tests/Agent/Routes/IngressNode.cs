@@ -34,6 +34,8 @@ internal sealed class IngressNode : IAsyncDisposable
 
     public int Port { get; private set; }
 
+    public Ingress Agent => _agent!;
+
     /// <summary>The id of the current ingress process.</summary>
     public int Pid => _agent!.Pid;
 

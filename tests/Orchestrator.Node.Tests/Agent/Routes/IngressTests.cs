@@ -64,6 +64,28 @@ public sealed class IngressTests
     }
 
     [Fact]
+    public async Task A_drain_outlasts_the_agent_and_a_shutdown_waits_only_for_a_balancer_that_asks()
+    {
+        await using var node = new IngressNode();
+        Task SaysAsync(string answer) =>
+            Wait.UntilAsync(async () => await node.AskAsync("/.well-known/orc/ready") == answer);
+        node.Agent.FollowDrain(true);
+        await node.RouteAsync(c => c.Response.WriteAsync("hello"));
+        Assert.Equal(TimeSpan.Zero, node.Agent.BeginShutdown());
+        await SaysAsync("503");
+
+        await node.StopAgentAsync();
+        node.StartAgent();
+        await node.RouteAgainAsync();
+        Assert.Equal(("503", "hello"), (await node.AskAsync("/.well-known/orc/ready"), await node.AskAsync()));
+        node.Agent.FollowDrain(false);
+        await SaysAsync("ready\n");
+
+        Assert.Equal(TimeSpan.FromSeconds(45), node.Agent.BeginShutdown());
+        await SaysAsync("503");
+    }
+
+    [Fact]
     public async Task After_a_crash_connections_wait_for_the_next_process()
     {
         await using var node = new IngressNode();
