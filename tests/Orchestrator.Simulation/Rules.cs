@@ -10,6 +10,7 @@ using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Nodes;
+using Orchestrator.Model.Planning;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Stacks;
@@ -61,6 +62,8 @@ internal class Rules
 
     public virtual ReturnPlan PlanReturn(ClusterState state, StackApply apply, bool isAutomatic) =>
         new WayBack(state, apply) { Failed = isAutomatic ? ["web"] : null }.Plan();
+
+    public virtual Forecaster Forecaster(ClusterState state, ForecastFacts facts) => new Forecaster(state, facts);
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;

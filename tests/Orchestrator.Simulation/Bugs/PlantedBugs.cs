@@ -82,6 +82,7 @@ internal static class PlantedBugs
         Plant<OneCanaryMore, Canaries>("a version gets one canary too many", 121),
         Plant<FailedUpdateGoesOn, UnreachedSlots>("a failed update goes on", ReleaseStory.FirstSeed + 5),
         Plant<BackOffNotAwaited, BackOff>("back-off does not grow", 8),
+        Plant<RoomOverrated, TrueForecasts>("a forecast overrates the room of nodes", LossStory.FirstSeed),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

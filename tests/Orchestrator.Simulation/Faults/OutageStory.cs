@@ -9,7 +9,8 @@ internal static class OutageStory
 
     private const ulong EveryNthSeed = 16;
 
-    public static bool IsPlayedIn(SimulatedCluster cluster) => !cluster.HasStandbys && cluster.Seed % EveryNthSeed == 0;
+    public static bool IsPlayedIn(SimulatedCluster cluster) =>
+        cluster is { HasStandbys: false, Loss: null } && cluster.Seed % EveryNthSeed == 0;
 
     /// <summary>One machine may be lost. After the message about it, programs stop being ready.</summary>
     public static void Begin(SimulatedCluster cluster)

@@ -57,6 +57,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new Parallelism(cluster),
         new Canaries(cluster),
         new UnreachedSlots(cluster),
+        new TrueForecasts(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

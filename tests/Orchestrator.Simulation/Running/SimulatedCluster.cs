@@ -30,10 +30,11 @@ internal sealed class SimulatedCluster
         Releases = ChangesStacks && seed >= ReleaseStory.FirstSeed;
         Sleeps = ChangesStacks ? seed % 3 == 0 && !Releases
             : seed is >= SleepStory.FirstSeed and < NodeStory.FirstSeed;
-        HasStandbys = seed is >= StandbyStory.FirstSeed and < SleepStory.FirstSeed;
+        Loss = seed >= LossStory.FirstSeed ? new LossStory(this) : null;
+        HasStandbys = Loss?.HasStandbys ?? seed is >= StandbyStory.FirstSeed and < SleepStory.FirstSeed;
         ExtendsLeases = HasStandbys && seed >= LeaseStory.FirstSeed;
-        KeepsData = HasStandbys && seed >= DataStory.FirstSeed;
-        LosesOnlyServers = ExtendsLeases && !KeepsData && Dice.Chance(20);
+        KeepsData = HasStandbys && seed >= DataStory.FirstSeed && Loss is null;
+        LosesOnlyServers = ExtendsLeases && !KeepsData && Loss is null && Dice.Chance(20);
         Records = new WrittenRecords(this);
         Network = new(Time, Dice);
         Log = new(this);
@@ -43,7 +44,8 @@ internal sealed class SimulatedCluster
         Repeats = Dice.Chance(50);
         for (var i = Dice.Chance(75) ? 3 : 1; i > 0; i--)
             _servers.Add(new SimulatedServer(this, $"s{_servers.Count + 1}"));
-        for (var i = Dice.Between(KeepsData || Nodes is not null ? 3 : ExtendsLeases ? 2 : 1, 5); i > 0; i--)
+        var fewest = KeepsData || Nodes is not null || Loss is not null ? 3 : ExtendsLeases ? 2 : 1;
+        for (var i = Dice.Between(fewest, 5); i > 0; i--)
             AddMachine();
     }
 
@@ -76,6 +78,9 @@ internal sealed class SimulatedCluster
 
     /// <summary>The story of nodes that reboot, fill up or break. It is null in all other runs.</summary>
     public NodeStory? Nodes { get; }
+
+    /// <summary>The story of a forecast and its loss. It is null in all other runs.</summary>
+    public LossStory? Loss { get; }
 
     /// <summary>The time at which the failures have ended, or null before that.</summary>
     public long? CalmSinceMs { get; private set; }

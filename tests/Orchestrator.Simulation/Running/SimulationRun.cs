@@ -26,6 +26,7 @@ internal static class SimulationRun
         try
         {
             calmMs = Play(cluster);
+            cluster.Loss?.Play(untilMs => Run(cluster, untilMs));
             if (OutageStory.IsPlayedIn(cluster))
             {
                 OutageStory.Begin(cluster);
@@ -75,6 +76,8 @@ internal static class SimulationRun
     private static long Begin(SimulatedCluster cluster)
     {
         var trouble = cluster.Dice.Between(TroubleMsMin, TroubleMsMax);
+        if (cluster.Loss is { } loss)
+            return loss.Begin(trouble);
         if (cluster.KeepsData)
             new DataStory(cluster, trouble *= 3).Begin();
         else if (cluster.ExtendsLeases)
