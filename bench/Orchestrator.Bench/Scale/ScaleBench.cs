@@ -10,6 +10,7 @@ internal sealed class ScaleBench(int nodes)
     public int Run(int containers)
     {
         Console.WriteLine(Text($"{nodes} nodes; CPU time of the model alone (no disks, no network)"));
+        Forecast();
         PlaceOne("warm-up", _ => { }, services: 50);
         PlaceOne("plain", _ => { }, services: 100);
         PlaceOne("one replica a service", s => s.Replicas = 1, services: 2000, perStack: 500);
@@ -55,6 +56,14 @@ internal sealed class ScaleBench(int nodes)
             + Text($"{Median(ofLarge):0.000} ms at {large.State.Replicas.Count}: {Median(ofLarge) / Median(ofSmall):0.00} times"));
         Console.WriteLine(Text($"idle round: {Idle(small):0.0000} ms, {Idle(large):0.0000} ms"));
         GC.KeepAlive(small);
+    }
+
+    private static void Forecast()
+    {
+        var cluster = new LargeCluster(1000);
+        Put(cluster, 200, 20, 100, _ => { });
+        cluster.Settle();
+        ForecastBench.Run(cluster.State);
     }
 
     private LargeCluster Filled(int services)
