@@ -22,7 +22,7 @@ internal static class LoggingReader
         if (choice.Driver is not ("" or "json-file" or "local"))
             field.Warn(
                 $"the log driver \"{choice.Driver}\" is ignored: logs always stay on the node, and `orc logs` shows "
-                + "them");
+                + "them; docs/recipes/telemetry.md shows how a collector sends them on");
         else if (choice.Options is { } options)
             service.Container.Log = ReadOptions(options);
     }

@@ -12,6 +12,7 @@ internal static class ExampleFiles
 
     private static readonly Dictionary<string, string> s_environment = new()
     {
+        ["FLOATING_IP"] = "10.0.0.100", ["SYSLOG_HOST"] = "logs.example.com", ["REMOTE_WRITE_URL"] = "http://p/write",
         ["TAG"] = "7.2", ["EMPTY"] = "", ["HOME"] = "/root", ["PASSED_ON"] = "yes", ["BLOG_HOST"] = "blog.example.com",
         ["BLOG_PASSWORD"] = "a", ["GRAFANA_PASSWORD"] = "b", ["POSTGRES_PASSWORD"] = "c", ["API_KEY"] = "d",
     };

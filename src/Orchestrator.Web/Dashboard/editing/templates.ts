@@ -1,6 +1,7 @@
 import blog from "../../../../manifests/blog/compose.yaml";
 import database from "../../../../manifests/database/compose.yaml";
 import jobs from "../../../../manifests/jobs/compose.yaml";
+import metrics from "../../../../manifests/metrics/compose.yaml";
 import monitoring from "../../../../manifests/monitoring/compose.yaml";
 import prometheus from "../../../../manifests/monitoring/prometheus.yml";
 import web from "../../../../manifests/web/compose.yaml";
@@ -32,6 +33,7 @@ export const templates: Template[] = [
     compose: monitoring,
     files: { "prometheus.yml": prometheus },
   },
+  { name: "metrics", title: "Metrics for your Prometheus", icon: "chart", compose: metrics },
 ];
 
 /** Returns the file's first comment. It leaves out how to set variables, because the page asks for them. */
