@@ -2,7 +2,7 @@
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
 #   scripts/images.sh NAME...
 # Names: busybox debian flask nginx redis python postgres tutorial guest storage server worker dnf guarded trixie
-#        patroni postgres17 wordpress mariadb prometheus
+#        patroni postgres17 wordpress mariadb prometheus recipes
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -82,6 +82,7 @@ offering() { # FILE PACKAGES
 make_debian() { offering "$1" "fortunes cowsay"; }
 make_tutorial() { offering "$1" "gunicorn python3-flask python3-psycopg2"; }
 make_patroni() { release=trixie offering "$1" "patroni postgresql python3-etcd etcd-server etcd-client"; }
+make_recipes() { release=trixie offering "$1" "keepalived busybox rsyslog rsyslog-docker"; }
 download_packages() { # ROOT PACKAGE...
   local file directory=$1/srv/packages
   shift

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what the given uses need from Debian, and nothing that is already there.
-# Uses: build, lint, test, site, release, peers, machines, v2, demo, swarm, bench.
+# Uses: build, lint, test, site, release, peers, recipes, machines, v2, demo, swarm, bench.
 set -euo pipefail
 
 declare -A packages=(
@@ -14,6 +14,7 @@ declare -A packages=(
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [lint]="shellcheck"
+  [recipes]="haproxy socat"
   [swarm]="docker.io"
   [site]="mkdocs-material python3-pygments"
   [release]="rpm createrepo-c apt-utils gnupg openssl make"

@@ -12,9 +12,10 @@ parts_of() { # FILE
   case ${1/Orchestrator./} in
     docs/tutorial.md | docs/operating/recovery.md) echo release ;;
     docs/reference/isolation.md | src/Model/Isolating/Level*) echo cluster peers ;;
+    docs/recipes/* | integration/recipes/*) echo recipes ;;
     README.md | docs/*) echo manual ;;
-    manifests/*) echo shipped manual examples ;;
-    integration/examples/*) echo examples ;;
+    manifests/*) echo shipped manual examples recipes ;;
+    integration/examples/*) echo examples recipes ;;
     *.md | site/* | bench/* | tests/Lint/*) ;;
     src/*.csproj) echo shipped release ;;
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
@@ -29,7 +30,7 @@ parts_of() { # FILE
     src/Cli/* | src/Compose/* | src/Display/* | src/Units/*) echo shipped cluster ;;
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
     src/Control/Backups/*) echo cluster peers release ;;
-    src/Http/* | src/Passwords/*) echo cluster peers ;;
+    src/Http/* | src/Passwords/*) echo cluster peers recipes ;;
     src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
     src/Transport/* | src/Model/Fencing/* | src/Control/Dispatching/* | src/Control/Nodes/* | src/Agent/Session/*)
       echo shipped search data cluster weather ;;
@@ -48,7 +49,7 @@ parts_of() { # FILE
     *Tests.cs) marks_in "$1" ;;
     tests/Testing/*) echo shipped cluster store search data peers release ;;
     tests/*/* | integration/*/*.cs) marks_in "$(cut -d/ -f1,2 <<<"$1")" ;;
-    *) echo shipped cluster examples store search data weather peers release arm nftables ;;
+    *) echo shipped cluster examples recipes store search data weather peers release arm nftables ;;
   esac
 }
 

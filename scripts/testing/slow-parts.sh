@@ -1,7 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
-parts=(shipped cluster manual examples store search data weather peers release promises arm nftables)
+parts=(shipped cluster manual examples recipes store search data weather peers release promises arm nftables)
 declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=1500 [peers]=720 [release]=1080
-  [manual]=600 [examples]=1200 [promises]=5400 [weather]=1320 [arm]=3600 [nftables]=600)
+  [manual]=600 [examples]=1200 [recipes]=600 [promises]=5400 [weather]=1320 [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -15,6 +15,7 @@ part_shipped() { short integration/Orchestrator.Integration; marked shipped; }
 part_cluster() { marked cluster; }
 part_manual() { marked manual; }
 part_examples() { marked examples; }
+part_recipes() { marked recipes; }
 part_store() { marked store; }
 part_data() { marked data; }
 part_weather() { marked weather; }
@@ -63,6 +64,7 @@ fetch_for_parts() {
         scripts/conda.sh vault ;;
       examples) scripts/setup.sh peers demo &&
         scripts/images.sh postgres postgres17 python redis patroni wordpress mariadb prometheus ;;
+      recipes) scripts/setup.sh peers recipes && scripts/images.sh postgres nginx prometheus recipes ;;
       data) scripts/setup.sh peers && scripts/images.sh postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;

@@ -14,4 +14,5 @@ public enum Part
     Release,
     Arm,
     Examples,
+    Recipes,
 }
