@@ -7,6 +7,9 @@ internal sealed record Departure(IReadOnlySet<string> NodeIds, bool IsDrain, boo
 {
     public static Departure None { get; } = new Departure(new HashSet<string>(), IsDrain: false);
 
+    /// <summary>True if replicas end one at a time, and the smallest first. Otherwise all end at once.</summary>
+    public bool IsInTurn { get; init; }
+
     public IReadOnlySet<string> LostIds => IsDrain ? None.NodeIds : NodeIds;
 
     public bool Takes(Replica replica) => NodeIds.Contains(replica.NodeId);

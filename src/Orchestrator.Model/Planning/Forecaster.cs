@@ -7,7 +7,13 @@ namespace Orchestrator.Model.Planning;
 /// </summary>
 public sealed class Forecaster(ClusterState state, ForecastFacts facts)
 {
+    /// <summary>The end of the reason of a service that waits only in an unlucky order of moves.</summary>
+    public const string OrderCondition = ", if smaller replicas move first";
+
     private const string MembersSubject = "members";
+
+    // Each replica that ends in turn costs a round of the reconciler.
+    private const int MaxReplicasInTurn = 200;
 
     private readonly RunningSlots _before = new RunningSlots(ImaginedCluster.Begin(state, facts));
 
@@ -22,11 +28,36 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
         return Describe(machines, after, quorum is null ? [] : [quorum]);
     }
 
-    /// <summary>The nodes are drained one right after the other.</summary>
+    /// <summary>The nodes are drained one right after the other. The speed of the stops decides which replica is placed
+    /// first, and small ones can split up the room that a large one needs. So this is the worse of two orders.
+    /// </summary>
     /// <param name="deadlineMs">The time after which the remaining replicas stop, if there is one.</param>
     public Forecast Drain(IReadOnlyList<Node> nodes, long? deadlineMs = null, bool movesVolumes = false)
     {
-        var after = _before.Cluster.With(new Departure(IdsOf(nodes), IsDrain: true));
+        var departure = new Departure(IdsOf(nodes), IsDrain: true);
+        var forecast = Drain(departure, nodes, deadlineMs, movesVolumes);
+        var leaving = nodes.SelectMany(node => state.ReplicasOn(node.Id).All.Values).Where(each => each.IsLive())
+            .ToList();
+        if (leaving.Count is > 1 and <= MaxReplicasInTurn && leaving.Exists(each => each.Spec.Reservations is not null))
+            forecast = ChooseWorse(
+                forecast, Drain(departure with { IsInTurn = true }, nodes, deadlineMs, movesVolumes));
+        forecast.Stops.Add(ForecastText.ListStops(forecast));
+        return forecast;
+    }
+
+    private static Forecast ChooseWorse(Forecast atOnce, Forecast inTurn)
+    {
+        if (inTurn.Services.Sum(fate => fate.Remaining) >= atOnce.Services.Sum(fate => fate.Remaining))
+            return atOnce;
+        foreach (var (fate, other) in inTurn.Services.Zip(atOnce.Services))
+            if (fate.Fate == Fate.Waits && fate.Remaining < other.Remaining)
+                fate.Reason += OrderCondition;
+        return inTurn;
+    }
+
+    private Forecast Drain(Departure departure, IReadOnlyList<Node> nodes, long? deadlineMs, bool movesVolumes)
+    {
+        var after = _before.Cluster.With(departure);
         var refusals = new List<string>();
         foreach (var node in nodes)
         {
@@ -36,7 +67,6 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
         }
         after.Run();
         var forecast = Describe(new MachineSet(nodes, []), after, []);
-        forecast.Stops.Add(ForecastText.ListStops(forecast));
         forecast.Refusals.Add(refusals);
         return forecast;
     }

@@ -21,8 +21,18 @@ internal sealed class ImaginedAgents(ForecastFacts facts, Departure departure)
     {
         var nodes = _busy.Select(state.Nodes.GetValueOrDefault).Where(departure.Spares).OfType<Node>().ToList();
         _busy.Clear();
-        return [.. nodes.SelectMany(node => Report(state, node, nowMs).Concat(Pull(state, node)))];
+        var work = nodes.SelectMany(node => Report(state, node, nowMs).Concat(Pull(state, node))).ToList();
+        var later = departure.IsInTurn ? ListStopsBySize(state, work).Skip(1).ToList() : [];
+        Wake(later.Select(stop => stop.SetObserved.NodeId));
+        return later.Count == 0 ? work : [.. work.Except(later)];
     }
+
+    private static IEnumerable<Operation> ListStopsBySize(ClusterState state, List<Operation> work) =>
+        from operation in work
+        where operation.SetObserved?.Observed.State == ReplicaState.Shutdown
+        let reserved = state.Replicas[operation.SetObserved.ReplicaId].Spec.Reservations
+        orderby reserved?.MemoryBytes ?? 0, reserved?.NanoCpus ?? 0
+        select operation;
 
     private static string? NodeOf(ClusterState state, Operation operation) => operation switch
     {

@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
+using Orchestrator.Model.Planning;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
@@ -12,12 +13,16 @@ internal sealed class TrueForecasts(SimulatedCluster cluster) : Invariant(cluste
 {
     public override void Check()
     {
-        if (Cluster.Loss?.Fulfilled is not { } forecast || HasGivenRoomToOther(forecast))
+        if (Cluster.Loss?.Fulfilled is not { } forecast || WasLucky(forecast) || HasGivenRoomToOther(forecast))
             return;
         foreach (var fate in forecast.Services)
             if (FindError(forecast, fate, FindRunning(fate.Service)) is { } error)
                 throw Violation($"the forecast has said {fate}, but {error}");
     }
+
+    private bool WasLucky(Forecast forecast) => forecast.Services.All(fate => CountSurplus(fate) >= 0)
+        && forecast.Services.Any(fate =>
+            CountSurplus(fate) > 0 && fate.Reason.EndsWith(Forecaster.OrderCondition, StringComparison.Ordinal));
 
     // If not all fit, the order of the moves decides who gets the last room. The manual names that limit.
     private bool HasGivenRoomToOther(Forecast forecast) => !Cluster.Loss!.HasOneOrder

@@ -30,6 +30,18 @@ public sealed class DrainForecastTests
     }
 
     [Fact]
+    public void A_drain_expects_that_a_small_replica_takes_the_room_of_a_large_one()
+    {
+        var cluster = StartOnA(Specs.Service("big").Reserve(0, 7168), Specs.Service("small").Reserve(0, 2048));
+        cluster.AddNode("c", memoryMiB: 4096);
+
+        var forecast = cluster.AfterDrain("a", deadlineMs: 0);
+
+        Assert.Equal(("Waits 0/1", "Moves 1/1 b"), (forecast.Brief("big"), forecast.Brief("small")));
+        Assert.EndsWith(", if smaller replicas move first", forecast.Of("big").Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Nodes_that_are_drained_together_take_nothing_from_each_other()
     {
         var cluster = StartOnA(Specs.Service("web"));
