@@ -5,30 +5,30 @@ namespace Orchestrator.Model;
 public static class Versions
 {
     /// <summary>Returns the fate of an earlier version.</summary>
-    public static Fate FateOf(ServiceVersion version) => version switch
+    public static VersionFate FateOf(ServiceVersion version) => version switch
     {
-        { Good: true } => version.Undone ? Fate.Undone : Fate.Good,
-        { Message.Length: > 0 } => Fate.Failed,
-        _ => Fate.Starting,
+        { Good: true } => version.Undone ? VersionFate.Undone : VersionFate.Good,
+        { Message.Length: > 0 } => VersionFate.Failed,
+        _ => VersionFate.Starting,
     };
 
     /// <summary>Returns the fate of the current version. Only its replicas can tell that it has served.</summary>
-    public static Fate FateOf(Service service, params IEnumerable<Replica> replicas) => service.Rollout switch
+    public static VersionFate FateOf(Service service, params IEnumerable<Replica> replicas) => service.Rollout switch
     {
-        { Good: true } => Fate.Good,
+        { Good: true } => VersionFate.Good,
         { State: RolloutState.RolloutComplete } done =>
-            done.Message.Length == 0 || service.IsRollback() ? Fate.Good : Fate.Failed,
+            done.Message.Length == 0 || service.IsRollback() ? VersionFate.Good : VersionFate.Failed,
         _ when replicas.Any(replica => replica.SpecRevision == service.SpecRevision && HasServed(replica)) =>
-            Fate.HasServed,
-        _ => service.IsPausedByFailure() ? Fate.Failed : Fate.Starting,
+            VersionFate.HasServed,
+        _ => service.IsPausedByFailure() ? VersionFate.Failed : VersionFate.Starting,
     };
 
     public static bool HasWorked(this ServiceVersion? version) =>
-        version is not null && FateOf(version) is Fate.Good or Fate.Undone;
+        version is not null && FateOf(version) is VersionFate.Good or VersionFate.Undone;
 
     /// <summary>Returns the version to which the cluster rolls back.</summary>
     public static ServiceVersion? LastGood(this Service service) =>
-        service.History.LastOrDefault(version => FateOf(version) == Fate.Good);
+        service.History.LastOrDefault(version => FateOf(version) == VersionFate.Good);
 
     /// <summary>Returns the newest earlier version that has worked, even if a person has taken it back.</summary>
     public static ServiceVersion? LastWorking(this Service service) => service.History.LastOrDefault(HasWorked);
@@ -42,7 +42,7 @@ public static class Versions
     /// <summary>Returns the version that the cluster has just rolled back by itself, unless an undo has followed.
     /// </summary>
     public static ServiceVersion? FindRolledBackVersion(this Service service) =>
-        service.FindLeftVersion() is { Undone: false } left && FateOf(left) == Fate.Failed ? left : null;
+        service.FindLeftVersion() is { Undone: false } left && FateOf(left) == VersionFate.Failed ? left : null;
 
     /// <summary>Returns the version from which the service has just gone back, or null.</summary>
     public static ServiceVersion? FindLeftVersion(this Service service) =>

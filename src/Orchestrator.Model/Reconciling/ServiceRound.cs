@@ -333,7 +333,7 @@ internal sealed partial class ServiceRound(
             ? source : null;
 
     private bool HasFailedVersion(Replica replica) => service.IsRollback() && !service.IsUnderWay()
-        && service.VersionOf(replica) is { } version && Versions.FateOf(version) == Fate.Failed;
+        && service.VersionOf(replica) is { } version && Versions.FateOf(version) == VersionFate.Failed;
 
     private bool MeetsDemands(Replica replica) =>
         round.State.Accounts.DemandsOn(service.Stack).AreMetBy(ReplicaLimits.SpecFor(round.State, service, replica));

@@ -52,7 +52,7 @@ internal static class DataGuards
 
     // A failed version that has no replicas left may have served before.
     private static bool MayHaveChangedData(ClusterState state, Service service) => !service.IsUnderWay()
-        || Versions.FateOf(service, state.ReplicasOf(service.Id).All) is Fate.HasServed or Fate.Good;
+        || Versions.FateOf(service, state.ReplicasOf(service.Id).All) is VersionFate.HasServed or VersionFate.Good;
 
     private static IEnumerable<Replica> ReplicasOf(ClusterState state, Service service) =>
         state.ReplicasOf(service.Id).All.Where(replica => replica.SpecRevision == service.SpecRevision);

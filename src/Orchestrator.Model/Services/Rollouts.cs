@@ -334,7 +334,7 @@ internal static class Rollouts
             SpecRevision = service.SpecRevision,
             Spec = service.Spec,
             ReplacedMs = nowMs,
-            Good = message.Length == 0 && Versions.FateOf(service) == Fate.Good,
+            Good = message.Length == 0 && Versions.FateOf(service) == VersionFate.Good,
             Message = message,
         });
         var (good, earlier) = (service.LastGood(), service.VersionWithTraffic());

@@ -23,7 +23,7 @@ internal static class VersionTargets
             (null, Refuse.Conflict($"service {service.Id}: {problem}{ListKept(service)}"));
         if (service.History.Count == 0)
             return (null, Refuse.NotFound($"service {service.Id}: it has no earlier version"));
-        if (FindUsual(service) is not { } usual || (isCareful && Versions.FateOf(usual) == Fate.Failed))
+        if (FindUsual(service) is not { } usual || (isCareful && Versions.FateOf(usual) == VersionFate.Failed))
             return Conflict("its earlier versions were undone or have failed; name one");
         return isCareful && WouldOnlyUndoRestart(service, usual)
             ? Conflict($"version {service.Version} is a restart of {usual.Version}; name an earlier one")
@@ -32,7 +32,7 @@ internal static class VersionTargets
 
     // A second undo in a row returns the service to the version that the first undo has left, as in Swarm.
     private static ServiceVersion? FindUsual(Service service) =>
-        service.FindLeftVersion() is { } left && Versions.FateOf(left) == Fate.Undone ? left
+        service.FindLeftVersion() is { } left && Versions.FateOf(left) == VersionFate.Undone ? left
             : service.LastGood() ?? (service.HasUndone() ? null : service.History[^1]);
 
     private static bool WouldOnlyUndoRestart(Service service, ServiceVersion to) =>

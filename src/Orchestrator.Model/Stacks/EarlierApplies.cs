@@ -50,14 +50,15 @@ public static class EarlierApplies
     public static StackApply? FindWhileDown(ClusterState state, IReadOnlyList<StackApply> applies) =>
         applies[^1].Spec.Services.Select(spec => ServiceIds.Of(applies[^1].Stack, spec.Name))
             .All(id => state.Services.GetValueOrDefault(id) is { } service
-                && Versions.FateOf(service) == Fate.Good)
+                && Versions.FateOf(service) == VersionFate.Good)
             ? null : Before(applies).LastOrDefault();
 
     /// <summary>Returns whether a return to the apply would start something that never came up.</summary>
     public static bool HasFailed(ClusterState state, StackApply apply) => WasRolledBackBySource(state, apply)
         || apply.Spec.Services.Any(spec =>
             state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
-            && (FindFate(service, spec) is Fate.Starting or Fate.Failed || HasNoNode(state, service, spec)));
+            && (FindFate(service, spec) is VersionFate.Starting or VersionFate.Failed
+                || HasNoNode(state, service, spec)));
 
     /// <summary>Returns the names of the services that the second spec adds or edits.</summary>
     public static List<string> FindChanged(StackSpec before, StackSpec after) =>
@@ -102,7 +103,7 @@ public static class EarlierApplies
             run.Number == origin.Run && run.RolledBack && run.AppliedRevision == apply.Revision) == true;
 
     // Returns the best fate of the earlier versions with this spec, or null if the service runs it or keeps none.
-    private static Fate? FindFate(Service service, ServiceSpec spec) => HasSameVersion(service.Spec, spec) ? null
+    private static VersionFate? FindFate(Service service, ServiceSpec spec) => HasSameVersion(service.Spec, spec) ? null
         : service.History.Where(version => HasSameVersion(version.Spec, spec)).MaxBy(version => version.HasWorked())
             is { } best ? Versions.FateOf(best) : null;
 
@@ -111,7 +112,7 @@ public static class EarlierApplies
 
     private static bool IsFailing(ClusterState state, StackApply apply) => apply.Spec.Services.Any(spec =>
         state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
-        && HasSameVersion(service.Spec, spec) && Versions.FateOf(service) == Fate.Failed);
+        && HasSameVersion(service.Spec, spec) && Versions.FateOf(service) == VersionFate.Failed);
 
     // A constraint makes no version, so only the nodes tell whether it can work.
     private static bool HasNoNode(ClusterState state, Service service, ServiceSpec spec) =>

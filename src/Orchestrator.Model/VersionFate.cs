@@ -1,7 +1,7 @@
 namespace Orchestrator.Model;
 
 /// <summary>What has become of a version of a service.</summary>
-public enum Fate
+public enum VersionFate
 {
     /// <summary>The version has not proved itself yet, or was replaced before it could.</summary>
     Starting,
