@@ -106,9 +106,9 @@ internal static class ReplicaChanges
         }
         if (replica.NodeId != report.NodeId)
             return Refuse.Conflict($"replica {replica.Id}: it is on node '{replica.NodeId}', so node '{report.NodeId}' cannot report on it");
-        if (replica.LostAs is { } lostAs && Enum.IsDefined(observed.State) && !IsLate(observed, lostAs))
+        if (replica.LostAs is { } lostAs && Enum.IsDefined(observed.State) && !IsLate(observed, lostAs, draft.Level))
             ReturningReplicas.Observe(draft, replica, observed);
-        if (!replica.IsLive() || IsLate(observed, replica.Observed) || !Enum.IsDefined(observed.State) || observed.Equals(replica.Observed))
+        if (!replica.IsLive() || IsLate(observed, replica.Observed, draft.Level) || !Enum.IsDefined(observed.State) || observed.Equals(replica.Observed))
             return null;
         var next = replica.Copy();
         next.Observed = observed.Clone();
@@ -130,9 +130,14 @@ internal static class ReplicaChanges
     // Returns whether a report is late, so that it must be ignored. It is late if the known state or health of the
     // replica is further advanced. Readiness may change both ways, so its reports are compared by their time
     // (ReadinessMs). The list of open ports only grows.
-    private static bool IsLate(Observed report, Observed known) =>
-        (report.State, report.Health, report.ReadinessMs, report.OpenPorts.Count)
+    private static bool IsLate(Observed report, Observed known, int level) =>
+        level >= FormatLevel.Seventh && IsOfAnotherStart(report, known) ? report.Restarts < known.Restarts
+        : (report.State, report.Health, report.ReadinessMs, report.OpenPorts.Count)
             .CompareTo((known.State, known.Health, known.ReadinessMs, known.OpenPorts.Count)) < 0;
+
+    // A node without a leader restarts an unhealthy container, whose health then begins anew.
+    private static bool IsOfAnotherStart(Observed report, Observed known) => report.State == known.State
+        && report.Restarts != known.Restarts && (report.Health == Health.Unhealthy || known.Health == Health.Unhealthy);
 
     /// <summary>Marks a replica as ended because its node is lost. It may return with its node
     /// (<see cref="ReturningReplicas"/>). The operation is refused if the node has come back already, because then

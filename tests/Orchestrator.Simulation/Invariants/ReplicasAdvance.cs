@@ -26,7 +26,9 @@ internal sealed class ReplicasAdvance(SimulatedCluster cluster) : Invariant(clus
     {
         if (after.State() < before.State())
             throw Violation($"replica {after.Id} went back from {before.State()} to {after.State()}");
-        if (after.State() == before.State() && after.Observed.Health < before.Observed.Health)
+        var isRenewed = before.Observed.Health == Health.Unhealthy
+            && after.Observed.Restarts > before.Observed.Restarts;
+        if (after.State() == before.State() && after.Observed.Health < before.Observed.Health && !isRenewed)
             throw Violation($"replica {after.Id} is {after.State()} and its health went back from {before.Observed.Health} to {after.Observed.Health}");
         if (after.State() == before.State() && after.Observed.Health == before.Observed.Health && after.Observed.ReadinessMs < before.Observed.ReadinessMs)
             throw Violation($"replica {after.Id} is {(after.Observed.NotReady ? "not " : "")}ready by a report older than the last");

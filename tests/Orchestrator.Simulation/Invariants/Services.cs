@@ -47,8 +47,8 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         var former = new ServiceSpec(service.SpecOf(last));
         former.Constraints.Clear();
         former.Constraints.Add(service.FormerConstraints.All);
-        var hasRun = state.ReplicasOf(service.Id).All
-            .Any(replica => replica.RunningMs > 0 && replica.Spec.Mode == service.Spec.Mode);
+        var hasRun = state.ReplicasOf(service.Id).All.Any(replica => replica.RunningMs > 0
+            && replica.Spec.Mode == service.Spec.Mode && !service.HasNoTraffic(replica.SpecRevision));
         return hasRun && service.Spec.Job is null && state.Nodes.Values.Any(node => Oracle.Allows(former, node))
             ? new Service(service) { Spec = former, SpecRevision = last.SpecRevision } : service;
     }
