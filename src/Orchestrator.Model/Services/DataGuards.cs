@@ -16,7 +16,8 @@ internal static class DataGuards
             .Select(name => state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, name))).OfType<Service>()
             .Where(step => step.SpecRevision == service.SpecRevision
                 && ReplicasOf(state, step).Any(replica => replica.State() == ReplicaState.Complete));
-        return steps.Prepend(service)
+        // An earlier version that is a server must start, even if the later one was a job.
+        return steps.Prepend(service).Where(job => job.LastGood()?.Spec.IsJob() != false)
             .Where(job => state.FormatLevel >= FormatLevel.Sixth && WouldRunJob(state, job)).Select(job => job.Id);
     }
 

@@ -42,7 +42,8 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
     private static Service AsItGoesOn(ClusterState state, Service service, int number)
     {
         var all = state.ReplicasOf(service.Id).Slot(number).All;
-        if (!Oracle.IsBlocked(state, service) || all.MaxBy(r => (r.IsServing(), r.CreatedRevision)) is not { } last)
+        if (!Oracle.IsBlocked(state, service) || service.HasNoTraffic()
+            || all.MaxBy(r => (r.IsServing(), r.CreatedRevision)) is not { } last)
             return service;
         var former = new ServiceSpec(service.SpecOf(last));
         former.Constraints.Clear();

@@ -4,11 +4,15 @@ using Orchestrator.Simulation.Users;
 
 namespace Orchestrator.Simulation.Running;
 
-/// <summary>Ends the trace of a failed run with the services and their replicas.</summary>
+/// <summary>Ends the trace of a failed run with the nodes, volumes, services and replicas.</summary>
 internal static class LastState
 {
     public static void Write(Trace trace, ClusterState state)
     {
+        foreach (var node in state.Nodes.Values)
+            trace.Write("state", $"{node.Id} is {node.Status} and {node.Availability}, with {node.Labels}");
+        foreach (var volume in state.Volumes.Values)
+            trace.Write("state", $"{volume}");
         foreach (var service in state.Services.Values.Where(each => each.Run is null))
         {
             trace.Write("state", $"{service.Id} of {service.SpecRevision}: {SpecChoice.Describe(service.Spec)}");

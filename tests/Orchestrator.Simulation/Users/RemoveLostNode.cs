@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
@@ -9,11 +10,12 @@ namespace Orchestrator.Simulation.Users;
 /// <summary>Runs <c>orc node rm --force</c>. The user does that only for a machine that is off for good.</summary>
 internal sealed class RemoveLostNode(string nodeId) : UserAction
 {
-    /// <summary>Follows the advice for each replica that waits for a silent standby.</summary>
+    /// <summary>Follows the advice for each replica that waits for a silent standby, or for its long lease.</summary>
     public static IEnumerable<UserAction> OfHeldReplicas(SimulatedCluster cluster) =>
         cluster.Log.Newest.Replicas.Values
             .Where(replica => replica.IsLive() && cluster.Machine(replica.NodeId)?.IsLostForGood == true
-                && LeaseExtensions.SilentExtender(cluster.Log.Newest, replica) is not null)
+                && (LeaseExtensions.SilentExtender(cluster.Log.Newest, replica) is not null
+                    || HoldsRemoval(cluster.Log.Newest, replica)))
             .Select(replica => replica.NodeId).Distinct().Order(StringComparer.Ordinal)
             .Select(id => new RemoveLostNode(id));
 
@@ -38,6 +40,9 @@ internal sealed class RemoveLostNode(string nodeId) : UserAction
     public override Operation? ToOperation(ClusterState state) => Operations(state) is [.., var last] ? last : null;
 
     public override bool IsDone(ClusterState state) => !state.Nodes.ContainsKey(nodeId);
+
+    private static bool HoldsRemoval(ClusterState state, Replica replica) =>
+        replica.Spec.IsDefault(DefaultKeys.Fence) && state.Services[replica.ServiceId].Removing;
 
     private IReadOnlyList<Operation> Operations(ClusterState state) =>
         state.Nodes.GetValueOrDefault(nodeId) is { Status: not NodeStatus.NodeReady } node
