@@ -8,7 +8,9 @@ project=$dir/laptop/$stack
 workers=(agent1)
 variables+=(COMPOSE_PROJECT_NAME=shop)
 
-write_file() { example $page "$1" yaml | sed -E "s#image: (.*/)?#image: $registry/#" >"$project/compose.yaml"; } # NUMBER
+write_file() { # NUMBER
+  example $page "$1" yaml | sed -E "s#image: (.*/)?#image: $registry/#" >"$project/compose.yaml"
+}
 follow() { # NUMBER
   lab run laptop env -C "$project" "${variables[@]}" "PATH=$ORC_BIN:$PATH" timeout 300 bash -euc "$(example $page "$1")"
 }
@@ -20,8 +22,9 @@ begin() {
   install -D "$root/integration/postgres-entrypoint.sh" "$dir/added/usr/local/bin/docker-entrypoint.sh"
   local version
   for version in 15 17; do
-    push_with "postgres:$version" "postgres${version#15}" "$dir/added" --entrypoint docker-entrypoint.sh --cmd postgres \
-      --env "PATH=/usr/local/bin:/usr/lib/postgresql/$version/bin:/usr/sbin:/usr/bin:/sbin:/bin" --env PGHOST=/tmp
+    push_with "postgres:$version" "postgres${version#15}" "$dir/added" --entrypoint docker-entrypoint.sh \
+      --cmd postgres --env PGHOST=/tmp \
+      --env "PATH=/usr/local/bin:/usr/lib/postgresql/$version/bin:/usr/sbin:/usr/bin:/sbin:/bin"
   done
   lab push web:3 "$images/busybox.tar" --cmd 'httpd -f -p 80 -h /etc'
 }

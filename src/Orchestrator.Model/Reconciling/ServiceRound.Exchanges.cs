@@ -27,9 +27,15 @@ internal sealed partial class ServiceRound
             Follow(view, next);
         else if (old is null)
             Exchanges.Keep(WantedOf(view, next, isNew: false, []), view.Going[^1]);
+        else if (!IsCurrent(old) && IsCurrent(next) && LacksTurn(view, old))
+            view.Shut(next);
         else
             Exchange(view, next, old, isNew: false);
     }
+
+    // An exchange needs no turn while the old replica does not serve. If that changes, the slot must queue for one.
+    private bool LacksTurn(SlotView view, Replica old) => old.IsServing() && !_moves.MustLeave(old)
+        && !_rollout.IsTroubled(view) && _views.Count(IsBetweenReplicas) >= _rollout.Parallelism;
 
     private void Exchange(SlotView view, Replica next, Replica old, bool isNew)
     {
@@ -52,10 +58,8 @@ internal sealed partial class ServiceRound
             return;
         }
         var mustLeave = _moves.MustLeave(old);
-        // The old replica may have begun to serve since the exchange began, which then took no turn.
-        var mayStop = mustLeave
-            ? (!view.IsGood || !IsAnotherMoving(view, isPulled: true)) && round.MayGo(service, old)
-            : !old.IsServing() || _views.Count(IsBetweenReplicas) < _rollout.Parallelism;
+        var mayStop = !mustLeave
+            || ((!view.IsGood || !IsAnotherMoving(view, isPulled: true)) && round.MayGo(service, old));
         if (!mayStop && next.Preparation is { Done: true })
         {
             Exchanges.Keep(wanted, old);
@@ -72,7 +76,7 @@ internal sealed partial class ServiceRound
     }
 
     private bool IsBetweenReplicas(SlotView view) => view.Going.Count + view.Up.Count > 0
-        && !view.Up.Exists(r => r.RunningMs > 0) && !_rollout.IsTroubled(view) && !service.HasWorked(view.All);
+        && !view.Up.Exists(r => r.IsHealthy()) && !_rollout.IsTroubled(view) && !service.HasWorked(view.All);
 
     /// <summary>Starts the next replica of the slot, because none runs any more. If the old replica ended by itself
     /// before the image of the next one was there, the old one is started again first.</summary>

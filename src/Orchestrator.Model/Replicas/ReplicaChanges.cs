@@ -108,7 +108,8 @@ internal static class ReplicaChanges
             return Refuse.Conflict($"replica {replica.Id}: it is on node '{replica.NodeId}', so node '{report.NodeId}' cannot report on it");
         if (replica.LostAs is { } lostAs && Enum.IsDefined(observed.State) && !IsLate(observed, lostAs, draft.Level))
             ReturningReplicas.Observe(draft, replica, observed);
-        if (!replica.IsLive() || IsLate(observed, replica.Observed, draft.Level) || !Enum.IsDefined(observed.State) || observed.Equals(replica.Observed))
+        if (!replica.IsLive() || IsLate(observed, replica.Observed, draft.Level)
+            || !Enum.IsDefined(observed.State) || observed.Equals(replica.Observed))
             return null;
         var next = replica.Copy();
         next.Observed = observed.Clone();

@@ -17,12 +17,18 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
     private const long SlackMs = 3000;
 
     private readonly Dictionary<string, (long FirstMs, long LastMs)> _cuts = [];
+    private readonly List<(string Name, long SentMs, long TakesMs)> _slowTrips = [];
 
     public override void Check()
     {
         var nowMs = Cluster.Time.NowMs;
-        foreach (var machine in Cluster.Machines.Where(IsCutOff))
-            _cuts[machine.Name] = (CutSinceMs(machine.Name) ?? nowMs - MeasureRoundTrip(machine), nowMs);
+        foreach (var machine in Cluster.Machines)
+        {
+            if (MeasureRoundTrip(machine) is > 0 and var tripMs)
+                _slowTrips.Add((machine.Name, nowMs, tripMs));
+            if (IsCutOff(machine))
+                _cuts[machine.Name] = (CutSinceMs(machine.Name) ?? FindLostHeartbeatMs(machine.Name), nowMs);
+        }
     }
 
     public override void Applied(ClusterState before, LogEntry entry)
@@ -39,7 +45,11 @@ internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(clust
         }
     }
 
-    // A cut loses the heartbeat that is on its way.
+    // A cut loses the heartbeat that is on its way, or that waits for the answer to an earlier one.
+    private long FindLostHeartbeatMs(string name) => _slowTrips
+        .Where(trip => trip.Name == name && Cluster.Time.NowMs <= trip.SentMs + trip.TakesMs + SlackMs)
+        .Select(trip => trip.SentMs).Append(Cluster.Time.NowMs).Min();
+
     private long MeasureRoundTrip(SimulatedMachine machine) =>
         2 * Cluster.Network.DelayOf(Cluster.Servers.Select(server => server.Name).Append(machine.Name));
 

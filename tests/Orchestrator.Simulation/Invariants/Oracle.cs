@@ -39,7 +39,7 @@ internal static class Oracle
             .Where(replica => replica.IsLive() && !replica.IsPlaced()).DistinctBy(r => (r.ServiceId, r.Slot));
 
     /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
-    /// that the service does not use yet. A copy that another service still has comes first, above all that of its
+    /// that the service does not use yet. A copy that another service still has comes first, and then one of a
     /// slot with the same number.</summary>
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)
     {
@@ -59,8 +59,8 @@ internal static class Oracle
         var inUse = free.FindAll(c => c.Users.Any(u =>
             state.Services.GetValueOrDefault(u.ServiceId) is { Removing: false } other
             && (!u.OfSlot || other.Spec.Mode == ServiceMode.Global || u.Slot <= Math.Max(1, other.Spec.Replicas))));
-        var ofSlot = inUse.FindAll(c => c.Users.Any(u => u.OfSlot && u.Slot == slot));
-        var wanted = new[] { own, ofSlot, inUse }.FirstOrDefault(copies => copies.Count > 0) ?? free;
+        var ofSlot = free.FindAll(c => c.Users.Any(u => u.OfSlot && u.Slot == slot));
+        var wanted = new[] { own, inUse, ofSlot }.FirstOrDefault(copies => copies.Count > 0) ?? free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 

@@ -41,7 +41,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
     // While no node meets new constraints, each slot must go on with its version under the former ones.
     private static Service AsItGoesOn(ClusterState state, Service service, int number)
     {
-        var all = state.ReplicasOf(service.Id).Slot(number).All;
+        var all = state.ReplicasOf(service.Id).Slot(number).All.Where(r => !service.HasNoTraffic(r.SpecRevision));
         if (!Oracle.IsBlocked(state, service) || service.HasNoTraffic()
             || all.MaxBy(r => (r.IsServing(), r.CreatedRevision)) is not { } last)
             return service;

@@ -17,7 +17,8 @@ internal static class UpdateSteps
         where old?.IsServing() == true
         let service = state.Services[old.ServiceId]
         where IsUpdated(service, result) && old.SpecRevision != service.SpecRevision && MayStay(state, service, old)
-        where !state.ReplicasOf(service.Id).Slot(old.Slot).All.Any(other => other != old && other.IsServing())
+        let slot = state.ReplicasOf(service.Id).Slot(old.Slot).All
+        where !slot.Any(other => other != old && other.IsServing()) && !service.Rests(slot)
         select old;
 
     /// <summary>Returns the new replicas that bring the new version to slots which had only an earlier one.</summary>
