@@ -29,7 +29,7 @@ public sealed class ContainerSetupTests
     private static readonly string[] s_elsewhere =
     [
         "image", "image_digest", "healthcheck", "probes", "stop_grace_period_ms", "pull_policy", "dns", "entrypoint_set", "command_set",
-        "secrets", "gpus", "volumes_from", "post_start", "pre_stop",
+        "secrets", "secret_environment", "gpus", "volumes_from", "post_start", "pre_stop",
     ];
 
     private static readonly Dictionary<string, object> s_values = new()

@@ -19,6 +19,7 @@ public sealed class LevelTableTests
         ["log"] = "logging",
         ["device_rules"] = "device_cgroup_rules",
         ["probes"] = "healthcheck",
+        ["secret_environment"] = "environment",
     };
 
     [Fact]
