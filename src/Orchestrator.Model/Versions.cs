@@ -36,8 +36,8 @@ public static class Versions
     /// <summary>Returns whether the current version was good before its present rollout began.</summary>
     public static bool WasGoodBefore(this Service service) => service.Rollout is { Good: true };
 
-    /// <summary>Returns whether a person has taken back any earlier version, good or not.</summary>
-    public static bool HasUndone(this Service service) => service.History.Any(version => version.Undone);
+    /// <summary>Returns whether a person has taken the version back, whether it was good or not.</summary>
+    public static bool WasUndone(this ServiceVersion version) => version.Undone;
 
     /// <summary>Returns the version that the cluster has just rolled back by itself, unless an undo has followed.
     /// </summary>

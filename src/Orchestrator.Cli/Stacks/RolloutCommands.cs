@@ -214,11 +214,11 @@ internal static class RolloutCommands
     private static string DigestOf(ServiceSpec? spec) =>
         string.Concat((spec?.Container?.ImageDigest ?? "").Split(':')[^1].Take(ShortDigest));
 
-    private static string StateOf(ServiceVersion version) => version switch
+    private static string StateOf(ServiceVersion version) => Model.Versions.FateOf(version) switch
     {
-        { Message.Length: > 0 } => "failed",
-        { Undone: true } => "undone",
-        _ => version.Good ? "good" : "never complete",
+        VersionFate.Failed => "failed",
+        VersionFate.Good => "good",
+        _ => version.WasUndone() ? "undone" : "never complete",
     };
 
     /// <summary>Returns text such as "version 3 is being rolled out" or "version 2 is complete: version 3 was rolled

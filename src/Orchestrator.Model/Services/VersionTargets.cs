@@ -33,7 +33,7 @@ internal static class VersionTargets
     // A second undo in a row returns the service to the version that the first undo has left, as in Swarm.
     private static ServiceVersion? FindUsual(Service service) =>
         service.FindLeftVersion() is { } left && Versions.FateOf(left) == VersionFate.Undone ? left
-            : service.LastGood() ?? (service.HasUndone() ? null : service.History[^1]);
+            : service.LastGood() ?? (service.History.Any(Versions.WasUndone) ? null : service.History[^1]);
 
     private static bool WouldOnlyUndoRestart(Service service, ServiceVersion to) =>
         !service.IsUnderWay() && to.Spec.Equals(service.Spec)

@@ -91,7 +91,8 @@ internal sealed class BackOff(SimulatedCluster cluster) : Invariant(cluster)
         var last = before.ReplicasOf(created.ServiceId).Slot(created.Slot).Newest;
         var attempt = _newest[key] = _attempts[created.Id] = new Attempt(created.Id, _newest.GetValueOrDefault(key));
         attempt.IsRestart = last is { Desired: DesiredState.DesiredRunning } && last.Id == attempt.Earlier?.Id
-            && last.State() is ReplicaState.Failed or ReplicaState.Complete;
+            && last.State() is ReplicaState.Failed or ReplicaState.Complete
+            && !(service.HasNoTraffic() && last.CreatedMs < service.Rollout.StartedMs);
         foreach (var ended in before.ReplicasOf(created.ServiceId).Slot(created.Slot).All)
             if (ended is { Desired: DesiredState.DesiredRunning, Observed: { StartedMs: > 0, FinishedMs: > 0 } end })
                 _attempts.GetValueOrDefault(ended.Id)?.ReportedMs = end.FinishedMs - end.StartedMs;
