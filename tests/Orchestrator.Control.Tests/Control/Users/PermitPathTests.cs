@@ -23,6 +23,9 @@ public sealed class PermitPathTests
     // It needs a tag that has moved, so it has its test in UpdateLoopTests.
     private const string UpdateOfImage = "Api/UpdateImage";
 
+    // It needs a generated secret, so it has its own test below.
+    private const string Rotation = "Api/RotateSecret";
+
     // It only queues a run, whose apply is that of a deployer.
     private const string RunOfSource = "GitSources/DeployFromSource";
 
@@ -62,7 +65,7 @@ public sealed class PermitPathTests
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
         s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
-            .Append(StartOfStack).Append(WakeOfService).Append(UpdateOfImage).Append(RunOfSource)
+            .Append(StartOfStack).Append(WakeOfService).Append(UpdateOfImage).Append(RunOfSource).Append(Rotation)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]
@@ -90,6 +93,20 @@ public sealed class PermitPathTests
         await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("privileged: true, command: other"));
         foreach (var (method, request) in new[] { s_starts[2], s_starts[2], s_starts[0] })
             await user.AskAsync(method, request);
+    }
+
+    [Fact]
+    public async Task A_rotation_replaces_no_container_whose_permit_was_withdrawn()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var user = await cluster.AsAsync("shop=deployer");
+        var project = cluster.Shop("privileged: true, secrets: [key]", "secrets: {key: {x-orc-generate: true}}");
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','allow':['privileged']");
+        await user.AskAsync("Api/ApplyCompose", project);
+
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','deny':['privileged']");
+
+        Assert.Empty(await TryAsync(user, [(Rotation, "'stack':'shop','name':'key'")]));
     }
 
     [Fact]
