@@ -22,6 +22,7 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
 
     private readonly Dictionary<string, long> _lastBackendMs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _deadSinceMs = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _lastHangMs = new Dictionary<string, long>(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _busySinceMs = new(StringComparer.Ordinal);
 
     // A user may apply a stack again while the replicas of the removed one still stop.
@@ -121,7 +122,9 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
         var since = _deadSinceMs[backend.Id] = _deadSinceMs.GetValueOrDefault(backend.Id, now);
         // The last backends of a service stay until their node is down, which takes longest if others reach it.
         var limitMs = Cluster.Log.Newest.Nodes[backend.NodeId].IsSilent() ? DeadMs + 3 * Cluster.Limits.DownMs : DeadMs;
-        limitMs += machine.Ailment?.Kind == AilmentKind.HangingDisk ? HangMs : 0;
+        if (machine.Ailment?.Kind == AilmentKind.HangingDisk)
+            _lastHangMs[machine.Name] = now;
+        limitMs += Math.Clamp(_lastHangMs.GetValueOrDefault(machine.Name) - since, 0, HangMs);
         if (now - since > limitMs && IsQuiet(limitMs))
             throw Violation($"{backend.Id} on {backend.NodeId} is dead for {now - since} ms and still a backend");
     }
