@@ -1,6 +1,6 @@
 namespace Orchestrator.Model;
 
-/// <summary>What has become of a version of a service.</summary>
+/// <summary>A fate tells whether a version of a service has worked.</summary>
 public enum VersionFate
 {
     /// <summary>The version has not proved itself yet, or was replaced before it could.</summary>

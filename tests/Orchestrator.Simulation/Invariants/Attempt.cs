@@ -2,7 +2,7 @@ using Orchestrator.Simulation.Machines;
 
 namespace Orchestrator.Simulation.Invariants;
 
-/// <summary>One replica of a version in a slot, with the container that it has really had.</summary>
+/// <summary>An attempt is one replica of a version in a slot. It knows the container that has really run.</summary>
 internal sealed record Attempt(string Id, Attempt? Earlier)
 {
     public SimulatedContainer? Run { get; set; }
