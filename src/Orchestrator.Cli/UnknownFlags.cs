@@ -49,6 +49,7 @@ internal static class UnknownFlags
             // With --service, no image comes before the container's command.
             { CaptureRemainingTokens: true } => TokensOf(parse, argument).Take(RunsAsService(parse) ? 0 : 1),
             Argument<int> or Argument<int?> => TokensOf(parse, argument).Where(t => !int.TryParse(t.Value, out _)),
+            NewFileArgument => TokensOf(parse, argument).Where(t => HasTwoDashes(t.Value) && !IsPath(t.Value)),
             _ when PathArguments.Contains(argument.Name) => TokensOf(parse, argument).Where(t => !IsPath(t.Value)),
             _ => TokensOf(parse, argument),
         });
@@ -63,6 +64,8 @@ internal static class UnknownFlags
         parse.GetResult(argument)?.Tokens ?? [];
 
     private static bool IsFlag(string word) => word is ['-', _, ..] and not "--";
+
+    private static bool HasTwoDashes(string word) => word.StartsWith("--", StringComparison.Ordinal);
 
     private static bool IsHarmless(string word) => word is "-f" or "--force" or "-y" or "--yes";
 }

@@ -29,12 +29,12 @@ internal static class DaemonCommands
             ReviewReleaseCommand.Create(),
         };
 
-    /// <summary>Returns a flag that the parser has taken for an argument, because its command does not know it.
-    /// </summary>
+    /// <summary>Returns a flag that the parser has taken for an argument, because its command does not know it. A
+    /// word with one dash may be the name of a file or a user.</summary>
     public static string? FindUnknownFlag(ParseResult parsed)
     {
         var names = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(result => result.Tokens).ToList();
         return parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
-            .FirstOrDefault(token => token.Value is ['-', _, ..] && names.Contains(token))?.Value.Split('=')[0];
+            .FirstOrDefault(token => token.Value is ['-', '-', _, ..] && names.Contains(token))?.Value.Split('=')[0];
     }
 }

@@ -15,7 +15,7 @@ internal static class BackupCommand
 
     public static Command Create(Shell shell)
     {
-        var file = new Argument<string>("FILE") { Description = "the backup; an existing file is replaced" };
+        var file = new NewFileArgument("FILE") { Description = "the backup; an existing file is replaced" };
         var password = PasswordFile();
         var command = new Command(
             "backup", "Save the whole state of the cluster, with its secrets and keys, in an encrypted file")

@@ -13,7 +13,7 @@ internal static class CopyCommand
         {
             Description = "local path, CONTAINER:PATH, or - for a tar on standard input",
         };
-        var target = new Argument<string>("TARGET")
+        var target = new NewFileArgument("TARGET")
         {
             Description = "local path, CONTAINER:PATH, or - for a tar on standard output",
         };

@@ -42,6 +42,7 @@ public sealed class UnknownFlagTests
             LinesOf("orcd").Select(words => DaemonCommands.Create().Parse(words)),
             parsed => Assert.True(parsed.Errors.Count > 0 || DaemonCommands.FindUnknownFlag(parsed) == Unknown));
         Assert.Null(DaemonCommands.FindUnknownFlag(DaemonCommands.Create().Parse("registry passwd -- -file bob")));
+        Assert.Null(DaemonCommands.FindUnknownFlag(DaemonCommands.Create().Parse("registry passwd -file bob")));
     }
 
     [Theory]
@@ -57,6 +58,7 @@ public sealed class UnknownFlagTests
     [InlineData("restart -f", "-f")]
     [InlineData("rollback --force", "--force")]
     [InlineData("cluster restore -y", "-y")]
+    [InlineData("cluster backup --dry-run", "--dry-run")]
     [InlineData("secret create key --from=key.txt", "--from")]
     [InlineData("stack rm shop -ccompose.yaml", "-ccompose.yaml")]
     public async Task The_refusal_names_the_flag(string command, string flag, int code = 2)
@@ -107,6 +109,8 @@ public sealed class UnknownFlagTests
     [InlineData("secret create key -")]
     [InlineData("secret create key -key.txt")]
     [InlineData("cluster backup -backups/monday")]
+    [InlineData("cluster backup -daily")]
+    [InlineData("cp web:/etc/hosts -daily")]
     public void Values_and_the_command_of_a_container_keep_their_dashes(string command)
     {
         var (parse, unknownFlag) = CommandWords.Parse(Programs.All["orc"], command.Split(' '));
