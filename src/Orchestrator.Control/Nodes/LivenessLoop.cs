@@ -15,8 +15,6 @@ namespace Orchestrator.Control.Nodes;
 /// </summary>
 internal sealed class LivenessLoop(LeaderWork work)
 {
-    internal static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
-
     private readonly GivingUp _givingUp = new(work.Clock);
     private Task _confirming = Task.CompletedTask;
 
@@ -38,7 +36,8 @@ internal sealed class LivenessLoop(LeaderWork work)
                 await deciding;
                 deciding = DecideAsync(work.Store.State, limits, signs, cancellation);
             }
-            await Tick.NextAsync(LookPeriod, work.Clock, cancellation);
+            var periodMs = LookPace.PeriodMs((long)work.Settings.Heartbeat.Period.TotalMilliseconds, limits, signs);
+            await Tick.NextAsync(TimeSpan.FromMilliseconds(periodMs), work.Clock, cancellation);
         }
     }
 

@@ -18,7 +18,7 @@ public static class WitnessChoice
     public static IEnumerable<(string WitnessId, PeerTrial Trial)> Next(
         ClusterState state, SilenceLimits limits, IReadOnlyList<NodeSigns> all, int turn)
     {
-        bool IsLate(NodeSigns signs) => signs.Silence.Ms > Math.Max(AheadMs, limits.SilentMs - AheadMs);
+        bool IsLate(NodeSigns signs) => signs.Silence.Ms > LateAfterMs(limits);
         var suspects = all.Where(signs => IsLate(signs) && !signs.IsRestarting)
             .Select(signs => state.Nodes.GetValueOrDefault(signs.NodeId)).Where(CanBeTried).Take(SuspectsMost).ToList();
         if (limits.IsOneStep || suspects.Count == 0)
@@ -31,6 +31,8 @@ public static class WitnessChoice
             let place = (((turn + suspect.Index) * WitnessesMost) + number) % witnesses.Count
             select (witnesses[place], TrialOf(state, suspect.Item));
     }
+
+    internal static long LateAfterMs(SilenceLimits limits) => Math.Max(AheadMs, limits.SilentMs - AheadMs);
 
     private static bool CanBeTried(Node? node) =>
         node is { Status: NodeStatus.NodeReady, Description: { ImagePort: > 0, OutboundOnly: false } };

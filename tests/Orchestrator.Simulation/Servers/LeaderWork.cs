@@ -255,7 +255,7 @@ internal sealed class LeaderWork
         var signs = _witnesses.Add(_heartbeats.Look(_witnesses.LateServers()));
         if (!_deciding)
             Decide(signs);
-        After((long)LivenessLoop.LookPeriod.TotalMilliseconds, LookForLife);
+        After(LookPace.PeriodMs((long)HeartbeatRule.Default.Period.TotalMilliseconds, _cluster.Limits, signs), LookForLife);
     }
 
     private void Decide(IReadOnlyList<NodeSigns> signs)
