@@ -34,7 +34,8 @@ internal sealed class DiskLook
     {
         foreach (var path in paths.Where(p => !_asking.ContainsKey(p)))
             _asking[path] = Task.Run(() => Ask(path));
-        await Task.WhenAny(Task.WhenAll(paths.Select(p => _asking[p])), Task.Delay(s_patience));
+        Task all = Task.WhenAll(paths.Select(p => _asking[p]));
+        await all.WaitAsync(s_patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var answers = new Dictionary<string, LookedAt>(StringComparer.Ordinal);
         foreach (var path in paths.Distinct())
         {

@@ -31,7 +31,7 @@ internal sealed class DiskProbe(IReadOnlyList<string> directories, Action<string
     {
         while (true)
         {
-            await Task.Delay(Pause, time, cancellation);
+            await Tick.NextAsync(Pause, time, cancellation);
             await Task.Run(() => TakeTurn(Writes.HaveHappened()), cancellation).WaitAsync(cancellation);
         }
     }

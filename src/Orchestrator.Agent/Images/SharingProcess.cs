@@ -33,6 +33,7 @@ internal sealed class SharingProcess : IAsyncDisposable
     private readonly byte[] _ticketKey = RandomNumberGenerator.GetBytes(BlobTicket.KeySize);
     private readonly OpenPorts _ports;
     private readonly ManualResetEventSlim _stop = new();
+    private readonly Pipe _stopped = FileDescriptors.CreatePipe();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _trouble;
     private volatile bool _isOpen;
@@ -69,9 +70,11 @@ internal sealed class SharingProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _stop.Set();
+        _stopped.Writer.Dispose();
         await _ended.Task;
         _ports.Dispose();
         _stop.Dispose();
+        _stopped.Dispose();
     }
 
     private void Run()
@@ -81,9 +84,8 @@ internal sealed class SharingProcess : IAsyncDisposable
             try
             {
                 Open();
-                while (!_stop.IsSet)
-                    if (FileDescriptors.Poll(_ports.Sockets[0], PollEvents.Readable, StepMs) != PollEvents.None)
-                        Serve();
+                while (AwaitClient())
+                    Serve();
             }
 #pragma warning disable CA1031 // The node works without sharing, and tries again.
             catch (Exception e)
@@ -94,6 +96,15 @@ internal sealed class SharingProcess : IAsyncDisposable
             }
         }
         _ended.TrySetResult();
+    }
+
+    /// <returns>False if the agent stops.</returns>
+    private bool AwaitClient()
+    {
+        Span<(int Fd, PollEvents Events)> waits =
+            [(_ports.Sockets[0], PollEvents.Readable), (_stopped.Reader.Number(), PollEvents.Readable)];
+        FileDescriptors.Poll(waits, timeoutMs: -1);
+        return !_stop.IsSet;
     }
 
     private void Open()

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Agent.Networking;
 
@@ -23,7 +24,7 @@ internal sealed class PeerWatch(
     {
         while (true)
         {
-            await Task.Delay(_silent.Suspects.Count > 0 ? PauseInDoubt : Pause, time, cancellation);
+            await Task.Delay(_silent.Suspects.Count > 0 ? PauseInDoubt : Tick.Until(Pause, time), time, cancellation);
             await LookAsync(cancellation);
         }
     }

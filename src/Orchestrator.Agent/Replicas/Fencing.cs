@@ -1,3 +1,4 @@
+using Orchestrator.Linux;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -16,7 +17,7 @@ internal sealed class Fencing(ReplicaTable replicas, NodeLease lease, TimeProvid
     {
         while (true)
         {
-            await Task.Delay(s_pause, time, cancellationToken);
+            await Tick.NextAsync(s_pause, time, cancellationToken);
             foreach (var replica in replicas.All.Where(r => !r.Observed.State.IsFinal()))
                 if (!lease.TryExtend(replica.Assignment) && lease.IsOver(replica.Assignment.Spec))
                     replica.Fence();

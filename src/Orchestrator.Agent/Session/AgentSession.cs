@@ -157,7 +157,8 @@ internal sealed class AgentSession(
         while (true)
         {
             var wait = TimeSpan.FromMilliseconds(Math.Max(0, nextBeat - time.NowMs()));
-            if (await reports.WaitAsync(wait, time, cancellationToken))
+            var hasReport = await reports.WaitAsync(wait, time, cancellationToken);
+            if (hasReport)
             {
                 if (Interlocked.Exchange(ref _ping, null) is { } pong)
                     await call.RequestStream.WriteAsync(new AgentMessage { Pong = pong }, cancellationToken);
@@ -175,11 +176,12 @@ internal sealed class AgentSession(
             await TellSleepAsync(call, cancellationToken);
             if (node.Standbys() is var standbys && !standbys.Equals(_standbys))
                 await call.RequestStream.WriteAsync(new() { Standbys = _standbys = standbys }, cancellationToken);
-            if (time.NowMs() < nextBeat)
+            // A timer can end just before its time, which is not worth another wait.
+            if (hasReport && time.NowMs() < nextBeat)
                 continue;
             var beat = new Heartbeat { SentMs = time.NowMs(), Troubles = { node.Troubles } };
             await call.RequestStream.WriteAsync(new AgentMessage { Heartbeat = beat }, cancellationToken);
-            nextBeat = time.NowMs() + (long)period.TotalMilliseconds;
+            nextBeat = time.NowMs() + (long)Tick.Until(period, time).TotalMilliseconds;
             await TellGuestsAsync(call, cancellationToken);
             await TellImagesAsync(call, cancellationToken);
             if (node.Machine() is var now && !now.Equals(_machine))
@@ -221,7 +223,7 @@ internal sealed class AgentSession(
         while (true)
         {
             var (reads, beforeMs) = (node.SessionReads, time.NowMs());
-            await Task.Delay(period, time, cancellationToken);
+            await Tick.NextAsync(period, time, cancellationToken);
             // A long message on a slow link delays the answers to heartbeats, but its bytes show that the server lives.
             if (node.SessionReads != reads)
                 readMs = beforeMs;

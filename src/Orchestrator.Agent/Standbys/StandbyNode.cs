@@ -5,6 +5,7 @@ using Orchestrator.Engine.Snapshots;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Execution;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 
@@ -128,7 +129,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             else
                 _troubles.TryRemove(name, out _);
             hadFailed = problem is not null;
-            using var pause = new TimeLimit(TimeSpan.FromMilliseconds(periodMs), parts.Time, stop);
+            using var pause = new TimeLimit(Tick.Until(TimeSpan.FromMilliseconds(periodMs), parts.Time), parts.Time, stop);
             await (signal?.Reader.ReadAsync(pause.Token).AsTask()
                 ?? Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, pause.Token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -58,7 +58,7 @@ internal sealed class NodeData(
             var isDue = _changed.Reader.TryRead(out _) || time.NowMs() >= readMs + ReadMs;
             readMs = isDue ? time.NowMs() : readMs;
             await Task.Run(() => Tend(isDue), stop);
-            using var pause = new TimeLimit(TimeSpan.FromMilliseconds(TendMs), time, stop);
+            using var pause = new TimeLimit(Tick.Until(TimeSpan.FromMilliseconds(TendMs), time), time, stop);
             await ((Task)_changed.Reader.WaitToReadAsync(pause.Token).AsTask())
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();

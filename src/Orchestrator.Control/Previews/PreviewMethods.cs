@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
@@ -55,7 +56,9 @@ internal static class PreviewMethods
     {
         while (true)
         {
-            await Task.Delay(s_pause, work.Clock, stop);
+            await Tick.NextAsync(s_pause, work.Clock, stop);
+            if (work.Store.State is var state && !state.Stacks.Values.Any(HasPreviewWork))
+                await work.Store.WaitForRevisionAfterAsync(state.Revision, stop);
             var nowMs = work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
             foreach (var stack in work.Store.State.Stacks.Values.Where(stack => stack.Preview?.EndsMs <= nowMs))
                 await work.Proposals.ProposeAsync(
@@ -65,6 +68,8 @@ internal static class PreviewMethods
             await StopOnLowDisksAsync(work, stop);
         }
     }
+
+    private static bool HasPreviewWork(Stack stack) => stack.Preview is not null || stack.PreviewData is not null;
 
     private static async Task StopOnLowDisksAsync(LeaderWork work, CancellationToken stop)
     {

@@ -5,6 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Execution;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.State;
@@ -29,7 +30,7 @@ internal sealed class PreviewRemoval(LeaderWork work, NodeRelay relay)
     {
         for (var searchedMs = NowMs; ;)
         {
-            await Task.Delay(s_pause, work.Clock, stop);
+            await Tick.NextAsync(s_pause, work.Clock, stop);
             // An apply that has failed after its builds leaves images without any record.
             if (work.Store.State.Cluster?.EndedPreviews.Count is not > 0 && Math.Abs(NowMs - searchedMs) < SearchMs)
                 continue;

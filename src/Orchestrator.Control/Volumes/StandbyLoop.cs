@@ -33,14 +33,17 @@ internal sealed class StandbyLoop(
             var facts = sessions.Standbys();
             var running = transfers.Arrivals;
             FollowClock(facts);
-            if (!ReferenceEquals(state, store.State))
-                groups = StandbyGroups.Of(state = store.State);
+            var before = state;
+            state = store.State;
+            if (!ReferenceEquals(state, before))
+                groups = StandbyGroups.Of(state);
             var orders = new NodeOrders(state, groups, facts) { Hurried = requests.ServiceIds };
             Order(orders, new UnusedArrivals(state, running, facts));
             var operations = new StandbyPlan(groups, facts).Next(state);
             var applied = await Task.WhenAll(operations.Select(operation => ProposeAsync(operation, cancellation)));
             var isUrgent = applied.Contains(true) || groups.Any(group => group.Held == StandbyGroup.HandingOver);
-            await Task.Delay(isUrgent ? s_hurried : Tick.Until(s_pause, time), time, cancellation);
+            if (groups.Count > 0 || !ReferenceEquals(state, before))
+                await Task.Delay(isUrgent ? s_hurried : Tick.Until(s_pause, time), time, cancellation);
             if (groups.Count == 0)
                 await store.WaitForChangeAsync(state.Revision, Tick.Until(s_withoutStandbys), cancellation);
         }

@@ -32,7 +32,7 @@ internal static class PlantedBugs
         Plant<StoppedWhileAsked, Endpoints>("replicas stop while requests still come", 108),
         Plant<NewLeaderExpectsNobody, NodeStatuses>("a new leader expects nobody", 232),
         Plant<LostByMachineUnnoticed, Services>("what a wiped machine lost is not noticed", 124),
-        Plant<RegistrationTellsNothing, Endpoints>("a registering agent tells nothing", 297),
+        Plant<RegistrationTellsNothing, Endpoints>("a registering agent tells nothing", 224),
         Plant<EndedStartedAgain, StableSlots>("what has ended is started again", 56),
         Plant<HealthTakenBack, ReplicasAdvance>("a late report takes the health back", 102),
         Plant<ShutdownTakenBack, ReplicasAdvance>("what is to be shut is wanted again", 3),
