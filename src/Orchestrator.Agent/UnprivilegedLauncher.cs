@@ -55,7 +55,8 @@ internal sealed class UnprivilegedLauncher(
     private static IEnumerable<string> Environment() =>
         System.Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .Where(v => ((string)v.Key).StartsWith("DOTNET_", StringComparison.Ordinal))
-            .Select(v => $"{v.Key}={v.Value}").Append("DOTNET_EnableDiagnostics=0").Append("HOME=/");
+            .Select(v => $"{v.Key}={v.Value}").Append("DOTNET_EnableDiagnostics=0").Append("HOME=/")
+            .Append(IdleMemory.SmallStart);
 
     // Limit the process, so that a flood of requests cannot take the memory or processor time that the agent needs for
     // its heartbeats.

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Linux;
 using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
 
@@ -33,7 +34,11 @@ internal static class WebProcess
         string[] runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } root ? [$"DOTNET_ROOT={root}"] : [];
         return new ConfinedCommand(program, [program, "web"], User)
         {
-            Variables = ["HOME=/", "DOTNET_EnableDiagnostics=0", $"DOTNET_GCHeapHardLimit={HeapBytes:x}", .. runtime],
+            Variables =
+            [
+                "HOME=/", "DOTNET_EnableDiagnostics=0", $"DOTNET_GCHeapHardLimit={HeapBytes:x}", IdleMemory.SmallStart,
+                .. runtime,
+            ],
             OpensPorts = port < FirstFreePort,
             // A flood of requests must not take the processors from Raft, or make the kernel kill the server.
             GivesWay = true,
