@@ -12,7 +12,7 @@ public sealed class SymptomTests
     {
         var symptoms = Manual.Read("docs/symptoms.md").Split('\n')
             .Where(line => line.StartsWith(Heading, StringComparison.Ordinal)).Select(line => line[Heading.Length..])
-            .ToList();
+            .SelectMany(heading => heading.Split('…', StringSplitOptions.TrimEntries)).ToList();
         var messages = LinesWithText("src", "*.cs").Concat(LinesWithText("deploy", "*.sh")).ToList();
 
         Assert.NotEmpty(symptoms);
