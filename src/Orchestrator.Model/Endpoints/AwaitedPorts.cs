@@ -48,9 +48,18 @@ public static class AwaitedPorts
 
     private static IEnumerable<Replica> FindWitnesses(ClusterState state, Service service, Replica replica)
     {
-        var replaced = service.IsUnderWay() ? service.LastWorking() : null;
+        ulong?[] revisions = [replica.SpecRevision, .. FindReplaced(service).Select(version => version?.SpecRevision)];
         return state.ReplicasOf(service.Id).All.Take(MaxWitnesses).Where(other => other.Observed?.OpenPorts.Count > 0
-            && (other.IsLive() || other.SpecRevision == replica.SpecRevision
-                || other.SpecRevision == replaced?.SpecRevision));
+            && (other.IsLive() || revisions.Contains(other.SpecRevision)));
+    }
+
+    // A version that was replaced during its watch has served, and the replicas of those before it may be gone.
+    private static IEnumerable<ServiceVersion?> FindReplaced(Service service)
+    {
+        if (!service.IsUnderWay())
+            yield break;
+        yield return service.LastWorking();
+        if (!service.IsRollback() && service.History is [.., var last] && Versions.FateOf(last) == VersionFate.Starting)
+            yield return last;
     }
 }

@@ -20,6 +20,24 @@ public sealed class AwaitedPortTests
     }
 
     [Fact]
+    public void A_version_that_was_replaced_during_its_watch_also_tells_the_ports()
+    {
+        var watch = new RolloutPolicy { Order = RolloutOrder.StopFirst, MonitorMs = 600_000 };
+        _cluster.Apply(Web("one", 80));
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Web("two", 80).With(web => web.Update = watch))));
+        RunAWhile();
+        var watched = Assert.Single(_cluster.Live("web"));
+        _cluster.Listen(watched, 80);
+
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Web("three", 80).With(web => web.Update = watch))));
+        RunAWhile();
+
+        var next = new Replica(Assert.Single(_cluster.Live("web"))) { Observed = new Observed() };
+        Assert.Equal(("two", "three"), (watched.Spec.Container.Image, next.Spec.Container.Image));
+        Assert.Equal([80], AwaitedPorts.Of(_cluster.State, next));
+    }
+
+    [Fact]
     public void A_port_on_which_nothing_has_listened_delays_nothing()
     {
         _cluster.Apply(Web("one", 80));
@@ -113,6 +131,12 @@ public sealed class AwaitedPortTests
         PortReports.Limit(report, level);
 
         Assert.Equal(kept, report.OpenPorts.Count(port => port > 0));
+    }
+
+    private void RunAWhile()
+    {
+        for (var step = 0; step < 20; step++)
+            _cluster.Step();
     }
 
     private void Report(Replica replica, Observed observed) => _cluster.Do(new Operation
