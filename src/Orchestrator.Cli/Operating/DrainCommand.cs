@@ -47,6 +47,8 @@ internal static class DrainCommand
         CancellationToken cancellation)
     {
         var forecast = await DrainForecast.TryWarnAsync(session, drain, cancellation);
+        if (consent.Asks(session, parse) && DrainForecast.HasOutage(forecast))
+            await ConsentOptions.ConfirmAsync(session, "Drain anyway?", cancellation);
         foreach (var name in drain.Nodes)
         {
             if (drain.MovesVolumes)

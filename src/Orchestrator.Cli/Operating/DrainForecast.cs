@@ -52,6 +52,10 @@ internal static class DrainForecast
         }
     }
 
+    /// <summary>Returns whether a service would lose its last running replica.</summary>
+    public static bool HasOutage(Forecast? forecast) =>
+        forecast?.Services.Any(fate => fate is { Fate: Fate.Waits, Idle: false, Replicas: > 0, Remaining: 0 }) == true;
+
     /// <summary>Says what becomes of the replicas of a drained node.</summary>
     public static string Describe(Forecast? forecast)
     {

@@ -65,7 +65,7 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
         if (Departure.IsDrain)
             return new WaitCause(
                 $"volume {volume} stays on {node.Hostname}",
-                $"to let it run elsewhere, run `orc volume move {volume} NODE --stop`");
+                $"to let it run elsewhere, run `orc volume move {volume} NODE --stop`, or drain with --move-volumes");
         if (FindGroup(volume) is { } group)
             return OfStandby(volume, group);
         var remedy = DataPaths.IsPath(volume) ? "keep the files in a named volume with x-orc-standby, or back them up"

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Orchestrator.Model;
 using Xunit;
@@ -68,6 +69,23 @@ public sealed class ForecastCommandTests : IAsyncLifetime
         Assert.Equal("node a is drained: replicas of shop/db get no successor, and any others move\n", output);
         Assert.IsType<ForecastDrainRequest>(_cluster.Requests.First());
         Assert.True(_cluster.Requests.OfType<UpdateNodeRequest>().Single().IsForeseen);
+    }
+
+    [Theory]
+    [InlineData("", "n", 0, false)]
+    [InlineData("", "y", 0, true)]
+    [InlineData("--yes", "", 0, true)]
+    [InlineData("", "", 1, true)]
+    public async Task A_person_is_asked_before_a_drain_stops_a_service(
+        string flag, string answer, int remaining, bool drains)
+    {
+        _cluster.HasTerminal = true;
+        (_cluster.Forecast!.Services[0].Replicas, _cluster.Forecast.Services[0].Remaining) = (2, remaining);
+
+        var (exitCode, _, _) = await _cluster.OrcAsync(
+            $"node drain a {flag}".Trim().Split(' '), Encoding.UTF8.GetBytes($"{answer}\n"));
+
+        Assert.Equal((drains ? 0 : 1, drains), (exitCode, _cluster.Requests.OfType<UpdateNodeRequest>().Any()));
     }
 
     [Fact]

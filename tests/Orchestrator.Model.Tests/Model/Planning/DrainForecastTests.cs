@@ -19,7 +19,7 @@ public sealed class DrainForecastTests
         Assert.Equal(
             [
                 "shop/db stops, because volume shop_data stays on a; to let it run elsewhere, run `orc volume move "
-                + "shop_data NODE --stop`",
+                + "shop_data NODE --stop`, or drain with --move-volumes",
                 "shop/search loses 1 of its 2 replicas, because no node fits: 1 node is drained; 1 node lacks 6 GiB to "
                 + "reserve; add a worker, or lower deploy.resources.reservations",
             ],
