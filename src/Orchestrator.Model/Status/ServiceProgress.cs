@@ -139,7 +139,10 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         var detail =
             $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: "
             + $"{ReplicaText.OneLine(version.Message)}";
-        return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Failed, detail, culprit);
+        return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Failed, detail, culprit)
+        {
+            Serving = status.Serving,
+        };
     }
 
     /// <summary>Services that depend on a running job cannot start before the job is complete. So their outcome is

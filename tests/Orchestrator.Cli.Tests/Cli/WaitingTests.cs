@@ -80,7 +80,9 @@ public sealed class WaitingTests
         service.Version = 1;
         service.Rollout = new Rollout { RolledBack = 2, Message = "web.2 failed: exit code 1" };
         service.History.Add(new ServiceVersion { Version = 2, SpecRevision = 9, Message = "web.2 failed: exit code 1" });
+        picture.Services[0].Serving = 2;
         var progress = ServiceProgress.Of(picture, s_short, new AppliedChange(9)).Single();
+        Assert.Equal(2, progress.Serving);
         Assert.Equal((Outcome.Failed, "version 2 was rolled back to 1: web.2 failed: exit code 1"), (progress.Outcome, progress.Detail));
         Assert.Same(failed, progress.Culprit);
         service.Rollout.State = RolloutState.RolloutComplete;
