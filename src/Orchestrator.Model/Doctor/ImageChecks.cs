@@ -15,15 +15,17 @@ public static class ImageChecks
         where holders.Count < NeededCopies(state)
         where nowMs - use.Manifest.PushedMs >= CopyingMs || holders.Count == 0 || !CanBeCopied(state, use.Manifest)
         group use by (use.Service, Holder: holders.FirstOrDefault()?.Hostname) into uses
+        let lost = uses.First().Manifest.NodeIds.Select(id => state.Nodes[id]).FirstOrDefault(SlotCheck.IsLost)
         select new Finding
         {
             Subject = "image", Stack = ServiceIds.StackOf(uses.Key.Service), About = uses.Key.Service,
-            Cause = uses.First().Manifest.NodeIds.Select(id => state.Nodes[id]).FirstOrDefault(SlotCheck.IsLost)
-                ?.Hostname ?? "",
+            Cause = lost?.Hostname ?? "",
             Problem = $"image {uses.First().Image} of {uses.Key.Service}"
                 + (uses.Count() > 1 ? $" ({uses.Count()} versions)" : "")
                 + (uses.Key.Holder is { } node ? $" has a single copy, on node {node}" : " is on no active node"),
             Remedy = uses.Key.Holder is null ? "start or activate a node that has it, or build or load it again"
+                : lost is not null ? $"start node {lost.Hostname}, which has another copy; if it stays away for "
+                    + $"{CopyPlan.LostAfterMs / 60_000} minutes, another worker makes one"
                 : "add a worker, or check the disks of the others; `orc cluster set registry-copies=1` accepts "
                     + "single copies",
         };

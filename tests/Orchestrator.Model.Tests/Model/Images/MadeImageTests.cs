@@ -54,6 +54,22 @@ public sealed class MadeImageTests
         Assert.Equal(["image app of shop/web has a single copy, on node b"], Problems);
     }
 
+    [Fact]
+    public void The_remedy_for_a_single_copy_names_the_absent_node_with_the_other_one()
+    {
+        AddNode("a");
+        AddNode("b");
+        Deploy(1);
+        _cluster.Do(CopyPlan.Next(_cluster.State, _cluster.NowMs));
+        _cluster.Do(Report("b", Digest(1)));
+
+        _cluster.PowerOff("b");
+        _cluster.Skip(61_000);
+
+        var finding = Assert.Single(ImageChecks.Of(_cluster.State, _cluster.NowMs));
+        Assert.StartsWith("start node b, which has another copy", finding.Remedy, StringComparison.Ordinal);
+    }
+
     private void Deploy(int version, bool isMade = true, string name = "app")
     {
         var image = new NodeImage
