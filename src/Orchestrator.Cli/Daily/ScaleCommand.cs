@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Stacks;
@@ -50,12 +49,7 @@ internal static class ScaleCommand
 
     private static List<(string Name, int Count)> ReadPairs(string[] words) =>
         words is [var name, var count] && !name.Contains('=', StringComparison.Ordinal)
-            ? [ReadPair($"{name}={count}")] : [.. words.Select(ReadPair)];
-
-    private static (string Name, int Count) ReadPair(string word) =>
-        word.Split('=') is [{ Length: > 0 } name, var text]
-        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? (name, count)
-            : throw new RefusedException($"got \"{word}\"; expected SERVICE=REPLICAS, such as web=3", ExitCode.Usage);
+            ? [ServiceCommands.ReadScale($"{name}={count}")] : [.. words.Select(ServiceCommands.ReadScale)];
 
     private static ServiceStatus FindService(ServiceNames known, string name) => known.Find(name) switch
     {

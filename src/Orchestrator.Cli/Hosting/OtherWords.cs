@@ -23,7 +23,11 @@ internal static class OtherWords
                 [("to do that", $"orc {word}")],
             ("compose", "images") => [("to list the images with their digests", "orc image outdated STACK")],
             ("compose", "port") => [("to list the ports", "orc compose ps")],
-            ("node", "update") => [("to empty a node", "orc node drain NODE"), ("to label it", "orc node label")],
+            ("node", "update") =>
+            [
+                ("to empty a node", "orc node drain NODE"), ("to use it again", "orc node activate NODE"),
+                ("to label it", "orc node label"),
+            ],
             ("node", "top") => [("to see the load of the nodes", "orc node stats")],
             ("node", "ps") => [("to list its replicas", "orc ps --node NODE")],
             ("", "swarm" or "init" or "join") =>

@@ -77,7 +77,10 @@ internal static class ServiceCommands
     private static Command Scale(Shell shell)
     {
         var name = new Argument<string>("SERVICE") { Description = Names };
-        var replicas = new Argument<int>("REPLICAS") { Description = "number of replicas" };
+        var replicas = new Argument<int?>("REPLICAS")
+        {
+            Description = "number of replicas; or write SERVICE=REPLICAS", Arity = ArgumentArity.ZeroOrOne,
+        };
         replicas.Validators.Add(result =>
         {
             if (result.Tokens.Count == 1 && int.TryParse(result.Tokens[0].Value, out var count) && count < 0)
@@ -90,12 +93,19 @@ internal static class ServiceCommands
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
-            var status = await FindAsync(session, parse.GetRequiredValue(name), cancellation);
-            var revision = await ScaleAsync(session, parse, consent, status, parse.GetValue(replicas), cancellation);
+            var word = parse.GetRequiredValue(name);
+            var (service, count) = parse.GetValue(replicas) is { } given ? (word, given) : ReadScale(word);
+            var status = await FindAsync(session, service, cancellation);
+            var revision = await ScaleAsync(session, parse, consent, status, count, cancellation);
             return await waiting.WaitAsync(
                 session, parse, status.Service.Stack, new AppliedChange(revision), cancellation);
         });
     }
+
+    public static (string Name, int Count) ReadScale(string word) =>
+        word.Split('=') is [{ Length: > 0 } name, var text]
+        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? (name, count)
+            : throw new RefusedException($"got \"{word}\"; expected SERVICE=REPLICAS, such as web=3", ExitCode.Usage);
 
     /// <returns>The revision of the change.</returns>
     public static async Task<ulong> ScaleAsync(

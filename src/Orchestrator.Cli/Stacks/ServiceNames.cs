@@ -47,7 +47,7 @@ internal sealed class ServiceNames(IReadOnlyList<ServiceStatus> all, string? pro
     /// <summary>In a project, a bare name never means a service of another stack.</summary>
     /// <param name="name">An empty name means the project's stack.</param>
     /// <exception cref="RefusedException">The name means nothing, or several services.</exception>
-    public NamedServices Find(string name) => TryFind(name) ?? throw Refuse(name);
+    public NamedServices Find(string name) => TryFind(name) ?? FindBySwarmName(name) ?? throw Refuse(name);
 
     public NamedServices? TryFind(string name)
     {
@@ -71,6 +71,9 @@ internal sealed class ServiceNames(IReadOnlyList<ServiceStatus> all, string? pro
             .Where(service => Is(service, name) && !PreviewNames.IsPreview(service.Stack))
             .Select(service => service.Id).Order(StringComparer.Ordinal),
     ];
+
+    private NamedServices? FindBySwarmName(string name) =>
+        Alike(name) is [var only] && only.Replace('/', '_') == name ? FindService(only) : null;
 
     private NamedServices? FindService(string id) => all.FirstOrDefault(status => status.Service.Id == id) is { } found
         ? new NamedServices(found.Service.Stack, [found], IsStack: false) : null;

@@ -23,6 +23,7 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("ps --context", "--context")]
     [InlineData("ps -o xml", "xml")]
     [InlineData("service scale web many", "many")]
+    [InlineData("service scale web", "SERVICE=REPLICAS")]
     [InlineData("service scale web -- -1", "0 or more")]
     [InlineData("node label a b", "NAME=VALUE")]
     [InlineData("cluster set rebalance=yes", "rebalance=on, rebalance=off")]
@@ -226,6 +227,17 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Equal((1, "orc: there is no service \"db\"; `orc service ls` lists them\n"), Failure(await _cluster.OrcAsync(["service", "rm", "db"])));
         Assert.Equal(0, (await _cluster.OrcAsync(["service", "scale", "b_web", "3"])).ExitCode);
         Assert.Equal(("b/web", 3), _cluster.Requests.OfType<ScaleServiceRequest>().Select(r => (r.Service, r.Replicas)).Single());
+    }
+
+    [Fact]
+    public async Task A_service_is_scaled_with_the_words_of_Swarm()
+    {
+        _cluster.Services.Add(new ServiceStatus { Service = new Service { Id = "a/web", Stack = "a", Name = "web" } });
+
+        Assert.Equal(0, (await _cluster.OrcAsync(["service", "scale", "a_web=3"])).ExitCode);
+
+        var request = Assert.Single(_cluster.Requests.OfType<ScaleServiceRequest>());
+        Assert.Equal(("a/web", 3), (request.Service, request.Replicas));
     }
 
     [Fact]

@@ -33,6 +33,7 @@ public sealed class DailyCommandTests : IAsyncLifetime
     [InlineData("restart -d blog", "blog/cache blog/web")]
     [InlineData("restart -d blog/web db", "blog/web shop/db")]
     [InlineData("rollback -d web", "shop/web")]
+    [InlineData("rollback -d blog_web", "blog/web")]
     public async Task A_name_means_a_service_of_the_project_or_a_stack(string command, string services)
     {
         Assert.Equal(0, (await RunAsync(command)).ExitCode);
@@ -51,6 +52,7 @@ public sealed class DailyCommandTests : IAsyncLifetime
     [InlineData("deploy", 2, "to deploy a compose file:  orc apply")]
     [InlineData("stack down", 2, "orc stack rm STACK")]
     [InlineData("service logs web", 2, "orc logs")]
+    [InlineData("node update --availability active a", 2, "orc node activate NODE")]
     [InlineData("stauts", 2, "orc status")]
     public async Task A_wrong_command_changes_nothing_and_names_the_right_one(string command, int code, string words)
     {
