@@ -13,6 +13,9 @@ namespace Orchestrator.Cli.Building;
 /// <param name="Progress">The value of <c>--progress</c>.</param>
 internal sealed record BuildPlace(string? Node, string Progress)
 {
+    /// <summary>True if the command often builds nothing, so that only a real build names its machine.</summary>
+    public bool MayNotBuild { get; init; }
+
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     /// <summary>True if the builds are for an untrusted preview.</summary>
@@ -70,7 +73,7 @@ internal sealed record BuildPlace(string? Node, string Progress)
             IsPinned = Node is not null && chosen.Targets.SelectMany(each => each.Platforms).Distinct().Count() <= 1,
         };
         sites.Usual.Enter(session);
-        if (Progress is not ("quiet" or "rawjson") && !sites.IsMixed)
+        if (Progress is not ("quiet" or "rawjson") && !sites.IsMixed && !MayNotBuild)
             session.Error.WriteLine($"building on {sites.Usual}");
         return sites;
     }

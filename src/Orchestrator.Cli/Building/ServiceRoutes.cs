@@ -9,6 +9,9 @@ namespace Orchestrator.Cli.Building;
 internal sealed class ServiceRoutes(
     Session session, IReadOnlyList<ServiceBuild> builds, BuildSites sites, string progress)
 {
+    /// <summary>True if each build must name its machine, because nothing has done that before.</summary>
+    public bool NamesSites { get; init; } = sites.IsMixed;
+
     /// <param name="needsCluster">False if this machine may build alone when the servers do not answer.</param>
     /// <exception cref="RefusedException">Neither this machine nor the cluster can build.</exception>
     public static async Task<ServiceRoutes> ChooseAsync(
@@ -22,7 +25,10 @@ internal sealed class ServiceRoutes(
             Stack = file.Spec?.Name ?? "",
         };
         var sites = await place.ChooseAsync(session, request, needsCluster, cancellation);
-        return new ServiceRoutes(session, file.Builds, sites, place.Progress);
+        return new ServiceRoutes(session, file.Builds, sites, place.Progress)
+        {
+            NamesSites = sites.IsMixed || (place.MayNotBuild && sites.Usual != BuildSite.Here),
+        };
     }
 
     /// <summary>Returns the route of a build, and warns of platforms that it leaves out.</summary>
@@ -36,7 +42,7 @@ internal sealed class ServiceRoutes(
             Warn($"the image is not built for {left}, because no active node of that platform may run the service");
         try
         {
-            return new BuildRoute(session, sites.Find(platforms, Warn), progress, sites.IsMixed)
+            return new BuildRoute(session, sites.Find(platforms, Warn), progress, NamesSites)
             {
                 Demanded = sites.Cluster.Demanded, Egress = sites.Cluster.Egress,
             };

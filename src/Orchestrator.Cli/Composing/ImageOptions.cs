@@ -36,7 +36,8 @@ internal sealed class ImageOptions
             return [];
         var wanted = parse.GetValue(_build) ? services : await DropAvailableAsync(session, files, services, stop);
         var choice = new BuildChoice(parse.GetValue(_build), wanted) { UsualPolicy = "missing" };
-        return await ServiceBuilds.BuildAsync(session, files, choice, new BuildPlace(null, "auto"), stop);
+        var place = new BuildPlace(null, "auto") { MayNotBuild = !choice.IsForced };
+        return await ServiceBuilds.BuildAsync(session, files, choice, place, stop);
     }
 
     private static async Task<List<string>> DropAvailableAsync(
