@@ -54,6 +54,8 @@ internal sealed record Teardown(DeployedProject Project)
         }
         if (Volumes.Count > 0)
             session.Note("`orc volume replaced` has the files of these volumes for a day");
+        if (Volumes.Count > 0 && IsDown && Stopped is [])
+            session.Note($"the stack stays listed with its history; `orc stack rm {Project.Stack}` removes it");
         return ExitCode.Done;
     }
 
@@ -95,7 +97,7 @@ internal sealed record Teardown(DeployedProject Project)
         return
         [
             Create(FindingKind.RemovedVolume, names, $"-v removes {names} from the cluster {cluster}"),
-            .. from volume in Volumes
+            .. from volume in Volumes.DistinctBy(each => each.Name)
                let isSaved = backups.Schedules.Any(schedule => schedule.Volume == volume.Name)
                where isSaved || volume.Standby is not null
                select Create(
