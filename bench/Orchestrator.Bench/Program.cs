@@ -1,6 +1,7 @@
 using Orchestrator.Bench.Cluster;
 using Orchestrator.Bench.History;
 using Orchestrator.Bench.Network;
+using Orchestrator.Bench.Peers;
 using Orchestrator.Bench.Scale;
 using Orchestrator.Bench.Store;
 
@@ -17,6 +18,8 @@ if (args is ["history", var orcd, var browserProgram, var directory])
     SearchBench.Run(Directory.CreateDirectory($"{directory}/logs"));
     return 0;
 }
+if (args is ["peers", .. var words])
+    return await PeerProbe.RunAsync(words);
 if (args is ["network", ..])
     return await NetworkBench.RunAsync(Numbers(args, "--services", "10,1000"), backends: Number(args, "--backends", 5), changes: Number(args, "--changes", 300));
 Console.Error.WriteLine("usage: Orchestrator.Bench store [--clients N,N] [--seconds N] [--runs N]");
