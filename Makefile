@@ -151,6 +151,11 @@ bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain
 	@bench/volume.sh
 	@bench/pool.sh
 
+.PHONY: bench-peers
+bench: bench-peers
+bench-peers: ## Deploys, updates, failures and idle costs, beside Kubernetes, Nomad and Swarm: SYSTEMS="ours nomad"
+	@bench/peers.sh $(SYSTEMS)
+
 .PHONY: bench-docker
 bench: bench-docker
 bench-docker: ## docker run, docker ps and docker compose up through the Docker API, beside dockerd

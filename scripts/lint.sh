@@ -9,7 +9,7 @@ cd "$(dirname "$0")/.."
 . scripts/releases.sh
 lint=tests/Orchestrator.Lint
 failed=0
-scripts=(scripts/{,*/}*.sh bench/*.sh integration/{,*/}*.sh .ci/run)
+scripts=(scripts/{,*/}*.sh bench/{,*/}*.sh integration/{,*/}*.sh .ci/run)
 for script in "${scripts[@]}"; do bash -n "$script" || failed=1; done
 printf '%s\n' "${scripts[@]}" | grep -vxFf $lint/known-scripts.txt |
   xargs shellcheck --shell bash --external-sources --severity warning --format gcc || failed=1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what the given uses need from Debian, and nothing that is already there.
-# Uses: build, lint, test, site, release, peers, recipes, machines, v2, demo, swarm, bench.
+# Uses: build, lint, test, site, release, peers, recipes, machines, v2, demo, swarm, orchestrators, bench.
 set -euo pipefail
 
 declare -A packages=(
@@ -16,6 +16,8 @@ declare -A packages=(
   [lint]="shellcheck"
   [recipes]="haproxy socat"
   [swarm]="docker.io"
+  [orchestrators]="busybox-static curl docker-registry iproute2 iptables jq libnftables1 mmdebstrap openssl procps runc
+    tini util-linux"
   [site]="mkdocs-material python3-pygments"
   [release]="rpm createrepo-c apt-utils gnupg openssl make"
   [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
