@@ -129,7 +129,8 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             else
                 _troubles.TryRemove(name, out _);
             hadFailed = problem is not null;
-            using var pause = new TimeLimit(Tick.Until(TimeSpan.FromMilliseconds(periodMs), parts.Time), parts.Time, stop);
+            var wait = Tick.Until(TimeSpan.FromMilliseconds(periodMs), parts.Time);
+            using var pause = new TimeLimit(wait, parts.Time, stop);
             await (signal?.Reader.ReadAsync(pause.Token).AsTask()
                 ?? Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, pause.Token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -255,7 +255,8 @@ internal sealed class LeaderWork
         var signs = _witnesses.Add(_heartbeats.Look(_witnesses.LateServers()));
         if (!_deciding)
             Decide(signs);
-        After(LookPace.PeriodMs((long)HeartbeatRule.Default.Period.TotalMilliseconds, _cluster.Limits, signs), LookForLife);
+        var heartbeatMs = (long)HeartbeatRule.Default.Period.TotalMilliseconds;
+        After(LookPace.PeriodMs(heartbeatMs, _cluster.Limits, signs), LookForLife);
     }
 
     private void Decide(IReadOnlyList<NodeSigns> signs)
