@@ -7,7 +7,7 @@ cluster 1
 laptop sh -c "printf 'FROM $box\nCOPY release /\n' >Dockerfile; echo first-code >release"
 laptop sh -c 'cat >compose.yaml' <<<"services: { web: { build: ., $waits } }"
 must orc up -d
-grep -q 'building on node' <<<"$said" || wrong "the build does not name its node"
+grep -q 'building.* on node' <<<"$said" || wrong "the build does not name its node"
 laptop sh -c 'echo second-code >release'
 must orc up -d
 ! grep -q building <<<"$said" || wrong "it claims a build, but the old code runs"
