@@ -177,7 +177,8 @@ internal sealed class ImageResolver(RegistryClient registry)
             return registered;
         // If a user gave this name to an image on a node, that image is used and not the registry's, as in Docker.
         if (!hints.FromRegistry.Contains(service.Name) && nodes.FindMade(reference, service.Platform) is { } made)
-            return nodes.AnswerWith(made.Found, service, made.Warning);
+            return nodes.AnswerWith(
+                made.Found, service, known?.Container.ImageDigest == made.Found.Image.Digest ? null : made.Warning);
         if (hints.Unbuilt.Contains(service.Name))
             return new ImageAnswer("", []);
         var copy = nodes.FindCopy(reference, service.Platform);

@@ -48,6 +48,18 @@ public sealed class ImagesOfNodesTests : IDisposable
             Assert.Single(warnings));
     }
 
+    [Theory, InlineData("sha256:1", 1), InlineData("sha256:2", 0)]
+    public async Task Two_images_need_no_warning_if_the_service_has_the_newest_one(string deployed, int warnings)
+    {
+        Add("worker-1", "sha256:1", madeMs: 1);
+        Add("worker-2", "sha256:2", madeMs: 2);
+        var service = Specs.Service("web", 1, $"{Registry}/app:1");
+        service.Container.ImageDigest = deployed;
+        _cluster.Do(Specs.Put(Specs.Stack("shop", service)));
+
+        Assert.Equal(warnings, (await ResolveAsync()).Warnings.Count);
+    }
+
     [Fact]
     public async Task An_image_that_a_node_pulled_replaces_a_silent_registry()
     {
