@@ -24,8 +24,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
         mounts = [.. mounts, .. WriteNetworkFiles(options, hostname).Where(f => mounts.All(m => m.Target != f.Target))];
         var user = ImageUser.Resolve(process.User, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"), options.AddGroups);
         var users = Isolate(options, user, mounts);
-        foreach (var bind in options.Mounts.OfType<BindMount>().Where(bind => bind.IsGivenToUser))
-            RootFiles.Give(bind.Source, user.Uid, user.Gid);
+        GiveSources(options, user);
         CreateWritableLayer(options.ImitatesDocker);
         var group = engine.CgroupPathOf(options.Id, options.IsIdle);
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
@@ -68,6 +67,15 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
     {
         foreach (var name in s_writable)
             FileTree.Delete(Path.Combine(directory, name));
+    }
+
+    private void GiveSources(ContainerOptions options, ImageUser user)
+    {
+        foreach (var bind in options.Mounts.OfType<BindMount>())
+            if (bind.IsGivenToUser)
+                RootFiles.Give(bind.Source, user.Uid, user.Gid);
+            else if (bind.IsGivenIfNew)
+                volumes.NewDirectories.Give(bind.Source, user.Uid, user.Gid);
     }
 
     private UserNamespace? Isolate(ContainerOptions options, ImageUser user, List<PlannedMount> mounts)

@@ -237,6 +237,9 @@ public sealed record BindMount(string Source, string Target, bool ReadOnly = fal
 
     /// <summary>If true, a source that belongs to root is given to the container's user.</summary>
     public bool IsGivenToUser { get; init; }
+
+    /// <summary>If true, an empty source that the engine has created is given to the container's user.</summary>
+    public bool IsGivenIfNew { get; init; }
 }
 
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0

@@ -64,7 +64,7 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
         if (FindFileKind(bind) is { } kind)
             throw new ContainerException(
                 $"bind mount on {bind.Target}: the {kind} {bind.Source} does not exist on this machine");
-        Directory.CreateDirectory(bind.Source);
+        volumes.NewDirectories.Create(bind.Source);
         return bind.Source;
     }
 

@@ -18,6 +18,8 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
     public PathStore Paths =>
         LazyInitializer.EnsureInitialized(ref _paths, () => new PathStore(Path.Combine(root, ".paths"), ReplacedFiles));
 
+    internal NewDirectories NewDirectories { get; } = new NewDirectories();
+
     /// <summary>The file that lists the ids of the nodes to which these volumes have belonged.</summary>
     public string NodeIdsFile => Path.Combine(root, ".nodes");
 
