@@ -14,6 +14,7 @@ async function rollBack(page: Page): Promise<void> {
   await awaitText(page.getByRole("log"), "<img src=/x> no database\\u001b[2J");
   await page.goBack();
   await press(page, "Roll back");
+  await awaitText(page.getByRole("dialog"), `orc rollout undo ${stack}/web`);
   await confirm(page, `orc rollback ${stack}/web`);
   await awaitText(page, /completed .*back from version 2/);
   await checkAccessibility(page);

@@ -161,15 +161,15 @@ function RollBack({ id, report }: { id: string; report: Report }) {
   const { earlier, specRevision } = report;
   const chosen = ({ version }: Values) =>
     version ? earlier.find((old) => `${old.version}` === version) : proposeVersion(report);
+  const target = (values: Values) => [
+    id,
+    ...(chosen(values)?.usual ? [] : ["--to", `${chosen(values)?.version ?? "VERSION"}`]),
+  ];
   return (
     <Action
       label="Roll back"
       title={`Roll back ${id}?`}
-      command={(values) => [
-        "rollback",
-        id,
-        ...(chosen(values)?.usual ? [] : ["--to", `${chosen(values)?.version ?? "VERSION"}`]),
-      ]}
+      command={(values) => ["rollback", ...target(values)]}
       run={(values) =>
         callApi("Api/SteerRollout", {
           service: id,
@@ -202,6 +202,9 @@ function RollBack({ id, report }: { id: string; report: Report }) {
             </p>
           )}
           <p>Volumes keep their present data.</p>
+          <p class="muted">
+            The command's long form is <code>{["orc rollout undo", ...target(values)].join(" ")}</code>.
+          </p>
         </>
       )}
     </Action>
