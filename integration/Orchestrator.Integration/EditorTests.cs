@@ -61,4 +61,16 @@ public sealed class EditorTests(Lab lab) : LabTest
 
         Assert.Contains("apply stack monitoring", (await lab.OrcAsync("audit", "--stack", "monitoring")).Succeeded());
     }
+
+    [Fact]
+    [Slow(Part.Shipped)]
+    public async Task A_template_keeps_the_password_of_its_earlier_volume()
+    {
+        (await lab.PushAsync("returning/postgres:17", "--cmd", "false")).Succeeded();
+        await using var web = await WebPrograms.EnableAsync(lab);
+
+        await web.RunAsync("returning", [$"{Lab.Registry}/returning"]);
+
+        Assert.Contains("remove stack database", (await lab.OrcAsync("audit", "--stack", "database")).Succeeded());
+    }
 }
