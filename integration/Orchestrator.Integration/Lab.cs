@@ -144,9 +144,13 @@ public sealed class Lab : IAsyncLifetime
     public async Task<CommandResult> ApplyExampleAsync(string name)
     {
         var copy = await CopyToAsync("laptop", Path.Combine(SourceTree.Root, "manifests", name));
+        var variables = new Dictionary<string, string> { ["REGISTRY"] = Registry };
+        // The example of the last release cannot generate its password.
+        if (SourceTree.Root != SourceTree.Checkout)
+            variables["POSTGRES_PASSWORD"] = "a long password";
         return await TestCommands.RunAsync(
             Script, ["orc", Directory, "apply", "-f", Path.Combine(copy, "compose.yaml"), "--timeout", "90s"],
-            new Dictionary<string, string> { ["REGISTRY"] = Registry });
+            variables);
     }
 
     /// <summary>Gives killed agents more time. A busy machine needs so long to start one that its replicas would get
