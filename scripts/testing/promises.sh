@@ -1,12 +1,13 @@
 # Sourced by test.sh: runs the examples and scripts of the last release, unchanged, on today's programs.
 
 # The release gets the images and tools that are here already. Its packages get the version of today's programs.
+# With another list of npm's packages, its scripts would empty the shared node_modules.
 unpack_release() { # DIRECTORY
   [ ! -d "$1" ] || return 0
   git rev-parse --verify --quiet "${last_release:?}^{commit}" >/dev/null ||
     fail "this clone lacks the release $last_release; run: git fetch --unshallow" || return
   mkdir "$1" && git archive "$last_release" | tar -C "$1" -x && ln -s "$PWD"/{.cache,out,node_modules} "$1" &&
-    cp Directory.Build.props "$1"
+    cp Directory.Build.props package.json package-lock.json "$1"
 }
 
 as_released() { # DIRECTORY OPTION...
