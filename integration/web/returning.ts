@@ -5,6 +5,11 @@ import type { Page } from "playwright-core";
 import { orc, withBrowser } from "./lab";
 import { follow, press } from "./pages";
 
+interface Secret {
+  stack: string;
+  version: string;
+}
+
 const [url = "", registry = ""] = process.argv.slice(2);
 
 /** Returns the versions of the stack's secrets, which are equal for equal contents. */
@@ -15,9 +20,9 @@ async function applyAndRemove(page: Page): Promise<string[]> {
   await press(page, "Show the plan");
   await press(page, "Apply");
   await follow(page, "Open database");
-  const secrets: { stack: string; version: string }[] = JSON.parse(await orc("secret", "ls", "-o", "json"));
+  const listed: { secret: Secret }[] = JSON.parse(await orc("secret", "ls", "-o", "json"));
   await orc("stack", "rm", "database");
-  return secrets.filter(({ stack }) => stack === "database").map(({ version }) => version);
+  return listed.filter(({ secret }) => secret.stack === "database").map(({ secret }) => secret.version);
 }
 
 await withBrowser(async (page) => {
