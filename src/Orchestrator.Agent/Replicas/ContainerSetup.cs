@@ -60,7 +60,7 @@ public static class ContainerSetup
             // Git and the dashboard store no owners.
             IsGivenToUser = !mount.ReadOnly && DataPaths.IsChosenByCluster(mount.Source),
             // An empty directory of a project is not sent, and its owner is lost with it.
-            IsGivenIfNew = !mount.ReadOnly,
+            IsGivenIfNew = !mount.ReadOnly && DataPaths.IsInProject(mount.Source, replica.ProjectHome),
         },
         MountType.Tmpfs => SpecMeaning.Tmpfs(mount),
         _ => Volume(VolumeNames.Of(replica.Stack, mount) ?? UnnamedVolume(replica, mount.Target), replica, mount),

@@ -269,6 +269,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         SupersededVolumes = { SupersededCopies.Of(state, replica) },
         AwaitedPorts = { AwaitedPorts.Of(state, replica) },
         AwaitsClient = state.Services.GetValueOrDefault(replica.ServiceId)?.Run?.Attached == true,
+        ProjectHome = state.Stacks.GetValueOrDefault(replica.Stack)?.Project?.Home ?? "",
     };
 
     private Assignment AssignmentOf(FoundReplica held) => new()

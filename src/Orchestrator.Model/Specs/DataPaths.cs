@@ -52,6 +52,11 @@ public static class DataPaths
     public static bool IsChosenByCluster(string path) =>
         IsInRepository(path) || (IsWithin(Normalize(path), $"{TextRoot}/") && !path.Split('/').Contains(".."));
 
+    /// <param name="path">A path of the nodes.</param>
+    /// <param name="home">The directory at which the relative paths of a project begin; empty if it has none.</param>
+    public static bool IsInProject(string path, string home) =>
+        home.Length > 0 && IsWithin(Normalize(path), home) && !path.Split('/').Contains("..");
+
     public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
 
     /// <summary>Returns where the files of a mount are. Placement, backups and findings all follow from it.</summary>

@@ -154,6 +154,24 @@ public sealed class ContainerSetupTests
         Assert.Equal(new FileInfo("/proc/self/ns/uts").LinkTarget, output.Split('\n')[^3]);
     }
 
+    [Theory]
+    [InlineData("/home/shop", "/home/shop/uploads", false, true)]
+    [InlineData("/home/shop", "/home/shop/uploads", true, false)]
+    [InlineData("/home/shop", "/home/shop-data", false, false)]
+    [InlineData("/home/shop", "/home/shop/../../srv", false, false)]
+    [InlineData("", "/srv/uploads", false, false)]
+    public void Only_a_writable_path_of_the_project_goes_to_the_user_if_it_is_new(
+        string home, string source, bool isReadOnly, bool isGiven)
+    {
+        var mount = new MountSpec { Type = MountType.Bind, Source = source, Target = "/a", ReadOnly = isReadOnly };
+        var replica = Replica(new ServiceSpec { Container = new ContainerSpec { Mounts = { mount } } });
+        replica.ProjectHome = home;
+
+        var options = ContainerSetup.Of(replica, s_image, s_attachment);
+
+        Assert.Equal(isGiven, options.Mounts.OfType<BindMount>().Single().IsGivenIfNew);
+    }
+
     private static ContainerOptions Of(ServiceSpec spec) => ContainerSetup.Of(Replica(spec), s_image, s_attachment);
 
     private static Assignment Replica(ServiceSpec spec, string id = "r1") => new() { ReplicaId = id, Stack = "shop", Service = "web", Slot = 1, Spec = spec };
