@@ -172,7 +172,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             Identity = () => membership.Identity.Current, Now = lease.Pauses.Now, Pull = around.PullAsync,
             Grants = new LeaseGrants(lease.Pauses.Now, () => lease.UnconfirmedMs),
-            Extend = lease.Extend,
+            Extend = lease.Extend, IsLed = () => lease.IsLed,
         };
     }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
+using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
@@ -48,6 +49,9 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
                 return nowMs() - _ledMs;
         }
     }
+
+    /// <summary>False if the node's orders may be outdated, because no leader has confirmed it lately.</summary>
+    public bool IsLed => UnledMs < NodeRestart.DoubtAfterMs;
 
     /// <summary>
     /// Pauses of this machine. After a pause, replicas that must not run twice do not start until a server has

@@ -103,8 +103,11 @@ internal sealed class PoolCleaning(StandbyParts parts)
             Delete(volume, Deletable(volume).Where(snapshot => !parts.Volumes.IsUnchanged(volume, snapshot.Name)));
     }
 
+    // Only a leader can tell that the other copies still exist.
     private int DeleteSpare(string volume)
     {
+        if (!parts.IsLed())
+            return 0;
         parts.Volumes.Copies.Forget(volume);
         var deleted = Delete(volume, Deletable(volume));
         if (Snapshots.List(volume).Count == 0)

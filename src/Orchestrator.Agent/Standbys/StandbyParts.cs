@@ -24,6 +24,9 @@ internal sealed record StandbyParts(ContainerEngine Engine, TimeProvider Time, I
 
     public LeaseGrants Grants { get; init; } = new LeaseGrants(() => default, () => 0);
 
+    /// <summary>Returns false if the leader's orders may be outdated.</summary>
+    public Func<bool> IsLed { get; init; } = () => true;
+
     /// <summary>Gets the names of volumes whose standby has extended the lease, and its new start.</summary>
     public Action<IEnumerable<string>, long> Extend { get; init; } = (_, _) => { };
 

@@ -68,7 +68,8 @@ internal sealed class KeptCopies(SimulatedAgent agent)
         agent.Owned.Tend(Orders);
         // The real agent waits for long, unless its pool is full.
         foreach (var spare in Orders.Spare.Keys.Where(Pool.Copies.ContainsKey))
-            if (!agent.Cluster.KeepsData || (!Orders.Unknown.Contains(spare) && agent.Files.IsShortOfRoom()))
+            if (!agent.Cluster.KeepsData
+                || (!Orders.Unknown.Contains(spare) && agent.Files.IsShortOfRoom() && agent.Lease.IsLed))
                 DeleteCopy(spare);
         foreach (var order in Orders.Followed.Where(order => IsAnswered(order) && _copying.Add(order.Volumes[0].Name)))
             Copy(order);

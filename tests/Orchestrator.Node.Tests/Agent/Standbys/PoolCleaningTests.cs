@@ -143,6 +143,26 @@ public sealed class PoolCleaningTests : IAsyncLifetime
         Assert.Equal(isUnknown ? [good] : [], Volumes.History(Name));
     }
 
+    [Fact]
+    public async Task A_node_without_a_leader_keeps_a_spare_copy_despite_its_age_and_a_full_pool()
+    {
+        var (good, isLed) = (Rewrite(1), false);
+        var orders = new StandbyOrders { Spare = { [Name] = HourMs } };
+        _cleaning = new PoolCleaning(_parts with { IsLed = () => isLed });
+        Volumes.RecordCopy(Name, good);
+        FillUntil(Volumes.Pool.ReserveBytes / 2);
+
+        _cleaning.Thin(orders, []);
+        _time.Advance(TimeSpan.FromHours(2));
+        _cleaning.Thin(orders, []);
+        await MakeRoomAsync(orders, 0, rounds: 1);
+
+        Assert.Equal([good], Volumes.History(Name));
+        isLed = true;
+        _cleaning.Thin(orders, []);
+        Assert.Empty(Volumes.History(Name));
+    }
+
     [Theory]
     [InlineData(3, 1)]
     [InlineData(1, 0)]
