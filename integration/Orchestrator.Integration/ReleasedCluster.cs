@@ -152,23 +152,32 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     private async Task<bool> IsBackAsync(string host, bool isUpgraded)
     {
         if (host.StartsWith("server", StringComparison.Ordinal))
-            return await IsSameEverywhereAsync();
+            return await IsSameEverywhereAsync() && await IsLedEverywhereAsync();
         // A node stays ready during a short restart. So only its version shows that the new agent has connected.
         var node = (await lab.OrcListAsync("node", "ls")).Single(n => Lab.Text(n!, "hostname") == host)!;
         var hasFirstVersion = Lab.Text(node["description"]!, "version") == FirstVersion;
         return Lab.Text(node, "status") == "NODE_READY" && hasFirstVersion != isUpgraded;
     }
 
+    // A server tells its state also during an election, but only the leader lists the nodes.
+    private async Task<bool> IsLedEverywhereAsync() =>
+        (await Task.WhenAll(Lab.Servers.Select(server => AskAsync(server, "node", "ls")))).All(r => r.ExitCode == 0);
+
     /// <summary>Returns the revision and the digest of a single server's state, or null if it does not
     /// answer.</summary>
     private async Task<string?> StateOfAsync(string server)
+    {
+        var info = await AskAsync(server, "cluster", "info", "-o", "json");
+        return info.ExitCode == 0 && JsonNode.Parse(info.Output) is { } told
+            ? $"{told["revision"]} {told["digest"]}" : null;
+    }
+
+    private async Task<CommandResult> AskAsync(string server, params string[] command)
     {
         var context = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(lab.Directory, "admin.json")))!;
         context["servers"] = new JsonArray($"{Lab.Address(server)}:4600");
         var file = Path.Combine(lab.Laptop, $"only-{server}.json");
         await File.WriteAllTextAsync(file, context.ToJsonString());
-        var info = await lab.OrcAsync("--context", file, "cluster", "info", "-o", "json");
-        return info.ExitCode == 0 && JsonNode.Parse(info.Output) is { } told
-            ? $"{told["revision"]} {told["digest"]}" : null;
+        return await lab.OrcAsync(["--context", file, .. command]);
     }
 }
