@@ -63,7 +63,7 @@ export function Action(props: Props) {
 /** Shows the dialogs of all actions. They end with the session. */
 export function Dialogs() {
   const asked = askedStore.use();
-  const [outcome, ...later] = outcomeStore.use();
+  const [outcome] = outcomeStore.use();
   const risks = riskStore.use();
   const page = routeStore.use().parts.join("/");
   useLayoutEffect(() => () => askedStore.set(undefined), [page]);
@@ -72,7 +72,7 @@ export function Dialogs() {
     <>
       {asked && <Question key={asked} asked={asked} />}
       {risks && <RiskDialog key={risks} question={risks} />}
-      {outcome && <Answer key={outcome} outcome={outcome} onClose={() => outcomeStore.set(later)} />}
+      {outcome && <Answer key={outcome} outcome={outcome} />}
     </>
   );
 }
@@ -142,16 +142,22 @@ function describeFailure(title: string, error: unknown): Outcome {
   );
 }
 
-function Answer({ outcome, onClose }: { outcome: Outcome; onClose: () => void }) {
+function Answer({ outcome }: { outcome: Outcome }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
+  const forget = () => outcomeStore.set(outcomeStore.value.filter((other) => other !== outcome));
+  // The browser reports the closing later, and a credential must not stay in the page until then.
+  const finish = () => {
+    dialog.current?.close();
+    forget();
+  };
   return (
-    <dialog ref={dialog} aria-label={outcome.title} onClose={onClose}>
+    <dialog ref={dialog} aria-label={outcome.title} onClose={forget}>
       <div class="lines">
         <h2>{outcome.title}</h2>
         {outcome.body}
         <div class="row">
-          <button type="button" class="primary" onClick={() => dialog.current?.close()}>
+          <button type="button" class="primary" onClick={finish}>
             Done
           </button>
         </div>
