@@ -64,11 +64,8 @@ export async function finish(page: Page, text: string | RegExp): Promise<string[
   await awaitText(dialog, text);
   await checkAccessibility(page);
   const offered = await dialog.locator(".credential").allInnerTexts();
-  const element = await dialog.elementHandle();
   await press(dialog, "Done");
   await dialog.waitFor({ state: "detached" });
-  // A closed dialog has no role, but its text stays until the page has removed it.
-  await page.waitForFunction((closed) => !closed?.isConnected, element);
   return offered;
 }
 
