@@ -4,7 +4,7 @@ all:
     ansible_user: root
     # The directory on your machine that has the Debian packages for the architectures of all hosts.
     packages: ../../out/packages
-    version: 0.7.0
+    version: 0.8.0
   children:
     servers:
       hosts:

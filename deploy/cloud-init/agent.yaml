@@ -11,7 +11,7 @@ write_files:
 runcmd:
   - [mkdir, -p, /var/tmp/orchestrator]
   - [sh, -ec, 'cd /var/tmp/orchestrator && for package in orchestrator orchestrator-cli; do
-      /usr/lib/apt/apt-helper download-file http://10.99.0.254/${package}_0.7.0_$(dpkg --print-architecture).deb
+      /usr/lib/apt/apt-helper download-file http://10.99.0.254/${package}_0.8.0_$(dpkg --print-architecture).deb
       $package.deb; done']
   # The package has an agent.env of its own, which must not replace the one above.
   - [sh, -ec, 'DEBIAN_FRONTEND=noninteractive apt-get install -y -o Dpkg::Options::=--force-confold

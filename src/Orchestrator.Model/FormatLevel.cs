@@ -46,8 +46,11 @@ public static class FormatLevel
     /// <summary>The seventh level. The operations and fields that release 0.7.0 adds need it.</summary>
     public const int Seventh = 7;
 
+    /// <summary>The eighth level. The operations and fields that release 0.8.0 adds need it.</summary>
+    public const int Eighth = 8;
+
     /// <summary>The highest level that this release knows.</summary>
-    public const int Newest = Seventh;
+    public const int Newest = Eighth;
 
     /// <summary>Returns the format level of a cluster. If the state has no record of the cluster, the first server is
     /// just founding it. Then it begins at the newest level of that server.</summary>

@@ -12,7 +12,7 @@ public static class UpgradeObstacles
     private const int InstalledRatio = 5;
 
     // The first release that knows each format level, beginning with level 2.
-    private static readonly string[] s_firstWithLevel = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"];
+    private static readonly string[] s_firstWithLevel = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"];
 
     /// <summary>Returns the reason why the servers of a release cannot read the cluster's data, if there is one.
     /// </summary>

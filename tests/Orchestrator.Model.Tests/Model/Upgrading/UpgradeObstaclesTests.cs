@@ -17,6 +17,8 @@ public sealed class UpgradeObstaclesTests
     [InlineData("0.6.0", 6, false)]
     [InlineData("0.6.0", 7, true)]
     [InlineData("0.7.0", 7, false)]
+    [InlineData("0.7.0", 8, true)]
+    [InlineData("0.8.0", 8, false)]
     [InlineData("0.1.0", 0, false)]
     [InlineData("0.1.0", FormatLevel.Newest, true)]
     public void A_release_must_know_the_format_of_the_cluster(string version, int level, bool isRefused) =>
