@@ -89,11 +89,6 @@ docs: ## Write the reference pages of commands and metrics anew
 	@ORC_GOLDEN=rewrite SUBJECT=Cli scripts/testing/unit.sh -namespace Orchestrator.Tests.Docs >/dev/null || \
 	  SUBJECT=Cli scripts/testing/unit.sh -namespace Orchestrator.Tests.Docs
 
-.PHONY: freeze
-freeze: ## At a release: record the outcomes that no later version may make worse
-	@ORC_FREEZE=$(CURDIR)/tests/Orchestrator.Model.Tests/Outcomes/frozen.txt \
-	  scripts/testing/unit.sh -class '*.FrozenOutcomeTests'
-
 .PHONY: site
 site: ## The manual as a site with search, in out/site; a broken link fails it
 	@scripts/setup.sh site

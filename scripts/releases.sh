@@ -1,5 +1,5 @@
 # To be sourced: the last release, and what has changed since then.
-last_release=26a03c41
+last_release=2152d27c
 
 # Prints the files that differ from a commit. Changes that are not committed count, too.
 changed_files() { # COMMIT

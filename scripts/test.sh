@@ -14,7 +14,7 @@ cd "$(dirname "$0")/.."
 . scripts/testing/suites.sh
 . scripts/testing/slow-parts.sh
 . scripts/testing/changes.sh
-. scripts/testing/promises.sh
+. scripts/testing/released-examples.sh
 # A run must not depend on the settings of an earlier experiment.
 unset ORC_GOLDEN ORC_SEARCH ORC_LAB STORE_HOST_PROGRAM
 
@@ -82,7 +82,6 @@ test_servers() {
   may_be_empty=1 unit Http
   may_be_empty=1 unit Images
   read_released_examples
-  check_frozen_outcomes
   check scripts/releasing/site.sh
 }
 

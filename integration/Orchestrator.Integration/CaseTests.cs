@@ -6,7 +6,7 @@ namespace Orchestrator.Integration;
 [Slow(Part.Cluster)]
 public sealed class CaseTests
 {
-    private static readonly string Folder = Path.Combine(SourceTree.Checkout, "integration/cases");
+    private static readonly string Folder = Path.Combine(SourceTree.Root, "integration/cases");
 
     public static TheoryData<string> Names =>
     [

@@ -16,7 +16,7 @@ public sealed class ComposeFormTests
     {
         Lab.NeedsRoot();
         TestCommands.SetLimit(TimeSpan.FromMinutes(40));
-        var script = Path.Combine(SourceTree.Checkout, "integration/compose/forms.sh");
+        var script = Path.Combine(SourceTree.Root, "integration/compose/forms.sh");
         var result = await TestCommands.RunAsync(
             "env", [$"ORC_BIN={SourceTree.Programs}", $"COMPOSE={words}", script]);
 

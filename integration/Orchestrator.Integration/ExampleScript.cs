@@ -11,7 +11,7 @@ internal static class ExampleScript
         Lab.NeedsRoot();
         TestCommands.SetLimit(TimeSpan.FromMinutes(45));
         var directory = $"/tmp/orc-example-{Guid.NewGuid():N}"[..24];
-        var script = Path.Combine(SourceTree.Checkout, $"integration/{folder}/{name}.sh");
+        var script = Path.Combine(SourceTree.Root, $"integration/{folder}/{name}.sh");
         var result = await TestCommands.RunAsync(
             "env", [$"ORC_BIN={SourceTree.Programs}", "timeout", "40m", script, directory]);
         var report = result.Succeeded();

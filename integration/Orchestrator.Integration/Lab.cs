@@ -145,9 +145,6 @@ public sealed class Lab : IAsyncLifetime
     {
         var copy = await CopyToAsync("laptop", Path.Combine(SourceTree.Root, "manifests", name));
         var variables = new Dictionary<string, string> { ["REGISTRY"] = Registry };
-        // The example of the last release cannot generate its password.
-        if (SourceTree.Root != SourceTree.Checkout)
-            variables["POSTGRES_PASSWORD"] = "a long password";
         return await TestCommands.RunAsync(
             Script, ["orc", Directory, "apply", "-f", Path.Combine(copy, "compose.yaml"), "--timeout", "90s"],
             variables);

@@ -3,11 +3,9 @@ namespace Orchestrator.Testing;
 /// <summary>The checked-out sources that this build was made from.</summary>
 public static class SourceTree
 {
-    public static string Checkout { get; } = Find(AppContext.BaseDirectory);
-
-    /// <summary>ORC_TREE names the files of a release, whose examples and scripts then run on today's programs.
-    /// </summary>
-    public static string Root { get; } = Environment.GetEnvironmentVariable("ORC_TREE") ?? Checkout;
+    /// <summary>ORC_TREE names the files of a release, so that the tests of examples read its manual.</summary>
+    public static string Root { get; } =
+        Environment.GetEnvironmentVariable("ORC_TREE") ?? Find(AppContext.BaseDirectory);
 
     /// <summary>The directory of the programs under test.</summary>
     public static string Programs { get; } =

@@ -22,10 +22,10 @@ public sealed class ScenarioTests
         Golden.AssertEqual(path, traced);
     }
 
-    internal static string Folder { get; } =
+    private static string Folder { get; } =
         Path.Combine(SourceTree.Root, "tests/Orchestrator.Model.Tests/Model/Scenarios");
 
-    internal sealed class Scenario
+    private sealed class Scenario
     {
         private readonly FakeCluster _cluster = new();
         private readonly StringBuilder _trace = new();
@@ -40,8 +40,6 @@ public sealed class ScenarioTests
             _startMs = _cluster.NowMs;
             _cluster.Applied += Trace;
         }
-
-        public FakeCluster Cluster => _cluster;
 
         public string Run(IEnumerable<string> lines)
         {
