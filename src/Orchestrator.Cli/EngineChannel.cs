@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Grpc.Net.Client;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli;
 
@@ -40,11 +41,14 @@ internal static class EngineChannel
             DisposeHttpClient = true,
             MaxReceiveMessageSize = null,
             MaxSendMessageSize = null,
-            HttpHandler = new SocketsHttpHandler
+            HttpHandler = new ProtocolHandler(new SocketsHttpHandler
             {
                 UseProxy = false,
                 EnableMultipleHttp2Connections = true,
                 ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(Take(), ownsSocket: true)),
+            })
+            {
+                Probe = ReleaseProbe.ForEngine(),
             },
         });
     }

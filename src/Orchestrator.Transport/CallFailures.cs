@@ -8,6 +8,10 @@ public static class CallFailures
     /// <summary>A server sends this header when a stream has begun, which may then be silent for long.</summary>
     public const string BegunHeader = "x-orc-begun";
 
+    /// <summary>True if the other side does not know the method, because it has an earlier release.</summary>
+    public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented
+        || e.Status.Detail.StartsWith("unknown call", StringComparison.Ordinal);
+
     /// <summary>A server's message begins with these words if a change may still take effect.</summary>
     public const string UnknownResult = "the change may or may not have been made";
 

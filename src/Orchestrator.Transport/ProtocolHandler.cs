@@ -2,12 +2,13 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using Grpc.Core;
+using Orchestrator.Model.Upgrading;
 
 namespace Orchestrator.Transport;
 
 /// <summary>
-/// Sends the protocol versions that this program supports with each gRPC call, and checks those of the server. If they
-/// do not match, the call fails with FAILED_PRECONDITION.
+/// Sends the release of this program with each gRPC call, and checks that of the other side. If that is too old, the
+/// call fails with FAILED_PRECONDITION.
 /// </summary>
 public sealed class ProtocolHandler(HttpMessageHandler inner, string? token = null) : DelegatingHandler(inner)
 {
@@ -18,24 +19,61 @@ public sealed class ProtocolHandler(HttpMessageHandler inner, string? token = nu
 
     public Action<ExpiryNotice>? OnExpiry { private get; init; }
 
+    public ReleaseProbe? Probe { private get; init; }
+
+    private Action? OnNamedRelease { get; init; }
+
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (!request.Headers.Contains(ProtocolRange.Header))
-            request.Headers.Add(ProtocolRange.Header, ProtocolRange.Own.ToString());
+        var path = request.RequestUri!.AbsolutePath;
+        // The answer to a call that only reads mostly makes the probe needless, which saves a round trip.
+        var onlyReads = path.Contains("/List", StringComparison.Ordinal)
+            || path.Contains("/Get", StringComparison.Ordinal);
+        if (!onlyReads && await ProbeAsync(path, cancellationToken) is { } early)
+            return Failure(request, early);
+        var response = await ExchangeAsync(request, cancellationToken);
+        try
+        {
+            var release = ReleaseHeader.Read(
+                name => response.Headers.TryGetValues(name, out var values) ? values.First() : null);
+            var refusal = ReleaseWindow.IsTooOld(release) ? ReleaseWindow.RefuseCalled("the other side")
+                : onlyReads ? await ProbeAsync(path, cancellationToken) : null;
+            if (refusal is null)
+                return response;
+            response.Dispose();
+            return Failure(request, refusal);
+        }
+        catch
+        {
+            response.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<HttpResponseMessage> ExchangeAsync(HttpRequestMessage request, CancellationToken cancellation)
+    {
+        if (!request.Headers.Contains(ReleaseHeader.Name))
+            request.Headers.Add(ReleaseHeader.Name, ReleaseWindow.Own);
         if (token is not null)
             request.Headers.Authorization = new("Bearer", token);
-        var response = await base.SendAsync(request, cancellationToken);
+        var response = await base.SendAsync(request, cancellation);
         if (response.Headers.Contains(DrillHeader))
             OnDrill?.Invoke();
         if (ExpiryNotice.In(response.Headers) is { } notice)
             OnExpiry?.Invoke(notice);
-        var server = response.Headers.TryGetValues(ProtocolRange.Header, out var values) ? values.First() : null;
-        if (ProtocolRange.Refusal(ProtocolRange.Own, ProtocolRange.Parse(server)) is not { } refusal)
-            return response;
-        response.Dispose();
-        return Failure(request, refusal);
+        if (response.Headers.Contains(ReleaseHeader.Name))
+        {
+            Probe?.Pass();
+            OnNamedRelease?.Invoke();
+        }
+        return response;
     }
+
+    // The handler of the probe is not disposed, because that would close the connections of this one.
+    private Task<string?> ProbeAsync(string path, CancellationToken cancellation) => Probe?.IsDue(path) == true
+        ? Probe.RunAsync(new ProtocolHandler(InnerHandler!, token) { OnNamedRelease = Probe.Pass }, cancellation)
+        : Task.FromResult<string?>(null);
 
     private static HttpResponseMessage Failure(HttpRequestMessage request, string message)
     {

@@ -22,6 +22,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     private readonly Identity? _identity;
     private readonly TrustedAuthorities? _trusted;
     private readonly string? _token;
+    private readonly ReleaseProbe? _probe;
     private readonly Lock _lock = new();
     private IReadOnlyList<string> _addresses;
     private int _next;
@@ -38,6 +39,13 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     public ServerChannel(IReadOnlyList<string> addresses, Identity identity)
     {
         ArgumentOutOfRangeException.ThrowIfZero(addresses.Count);
+        // Servers learn each other's release from the format levels that they report.
+        _probe = identity.Current.Role switch
+        {
+            Role.Admin => ReleaseProbe.ForUser(),
+            Role.Agent => ReleaseProbe.ForAgent(),
+            _ => null,
+        };
         (_addresses, _identity, _issuer, _channel) = (addresses, identity, identity.Issuer, Open());
     }
 
@@ -46,6 +54,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfZero(addresses.Count);
         (_addresses, _trusted, _token) = (addresses, trusted, token);
+        _probe = token is null ? null : ReleaseProbe.ForUser();
         _channel = Open();
     }
 
@@ -200,7 +209,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         }, _token)
         {
-            OnDrill = () => IsDrill = true, OnExpiry = notice => Expiry = notice,
+            OnDrill = () => IsDrill = true, OnExpiry = notice => Expiry = notice, Probe = _probe,
         },
     });
 

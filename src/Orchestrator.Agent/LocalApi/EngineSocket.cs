@@ -1,11 +1,15 @@
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.History;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Building;
 using Orchestrator.Local.UseCases;
+using Orchestrator.Model.Upgrading;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.LocalApi;
 
@@ -44,6 +48,7 @@ internal static class EngineSocket
             http2.InitialConnectionWindowSize = http2.MaxStreamsPerConnection * http2.InitialStreamWindowSize;
         });
         var app = builder.Build();
+        app.Use(CheckReleaseAsync);
         app.MapGrpcService<ContainersEndpoint>();
         app.MapGrpcService<VolumesEndpoint>();
         app.MapGrpcService<CheckpointsEndpoint>();
@@ -54,5 +59,16 @@ internal static class EngineSocket
         app.MapGrpcService<NodeHistoryEndpoint>();
         app.MapGrpcService<NodeGitEndpoint>();
         return app;
+    }
+
+    private static Task CheckReleaseAsync(HttpContext context, RequestDelegate next)
+    {
+        context.Response.Headers[ReleaseHeader.Name] = ReleaseWindow.Own;
+        if (ReleaseWindow.RefuseCaller(ReleaseHeader.Read(name => context.Request.Headers[name])) is not { } refusal)
+            return next(context);
+        context.Response.ContentType = "application/grpc";
+        context.Response.Headers.GrpcStatus = $"{StatusCode.FailedPrecondition:D}";
+        context.Response.Headers.GrpcMessage = Uri.EscapeDataString(refusal);
+        return Task.CompletedTask;
     }
 }

@@ -121,7 +121,7 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
         return new([machine.Primary with { Programs = answer.Programs ?? machine.Primary.Programs }]);
     }
 
-    private static void Refuse(IReadOnlyCollection<string> obstacles)
+    public static void Refuse(IReadOnlyCollection<string> obstacles)
     {
         if (obstacles.Count > 0)
             throw new RefusedException(string.Join('\n', obstacles.Append("nothing was upgraded")));

@@ -22,6 +22,7 @@ internal sealed record FoundMachines(
 
     public bool AllRun(string version) => Obstacles.Count == 0 && Machines.All(machine => machine.Runs(version));
 
+    /// <exception cref="RefusedException">The cluster or a machine is too old for this program.</exception>
     public static async Task<FoundMachines> FindAsync(
         Session session, UpgradeCalls calls, CancellationToken cancellation)
     {
@@ -35,12 +36,14 @@ internal sealed record FoundMachines(
         var answering = servers.Concat(agents).Where(m => m.Error.Length == 0).Select(m => m.Member);
         var down = nodes.Nodes.Where(n => n.Status != NodeStatus.NodeReady).Select(n =>
             $"{n.Hostname}: the node is down");
-        return new FoundMachines(
+        var found = new FoundMachines(
             UpgradeOrder.Of(UpgradeMachine.Group(answering)), [.. Failed(servers)], [.. Failed(agents), .. down],
             [.. nodes.Nodes.ExceptBy(agents.Where(m => m.Error.Length == 0).Select(m => m.Member.Id), n => n.Id)])
         {
             Level = info.FormatLevel,
         };
+        ClusterUpgrade.Refuse([.. UpgradeObstacles.OfOldReleases(found.Machines, found.Absent, found.Level)]);
+        return found;
     }
 
     private static string HostOf(ServerMember server) =>

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Upgrading;
@@ -20,20 +19,8 @@ internal sealed class UpgradeCalls(Session session)
         UpgradeMember member, IEnumerable<string> restarting, CancellationToken cancellation) =>
         CallAsync(new UpgradeCall { Machine = member.Id, Describe = new(), Restarting = { restarting } }, cancellation);
 
-    public async Task<UpgradeAnswer> CallAsync(UpgradeCall call, CancellationToken cancellation)
-    {
-        try
-        {
-            return await session.Upgrades.CallAsync(call, cancellationToken: cancellation);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented
-            || e.Status.Detail.StartsWith("unknown call", StringComparison.Ordinal))
-        {
-            throw new RefusedException(
-                "the servers of this cluster run a release without 'orc upgrade'; install the packages on each machine "
-                + "instead, as docs/operating/upgrade.md describes");
-        }
-    }
+    public async Task<UpgradeAnswer> CallAsync(UpgradeCall call, CancellationToken cancellation) =>
+        await session.Upgrades.CallAsync(call, cancellationToken: cancellation);
 
     /// <summary>Asks a server or an agent about its programs. If this fails, the result contains the error.</summary>
     public async Task<(UpgradeMember Member, string Error)> FindAsync(

@@ -17,7 +17,7 @@ internal sealed class UpgradeCommand(Func<ReleaseSettings> settings)
     };
     private readonly Option<string?> _version = Flag.Parsed<string?>(
         "--to", "VERSION", "release to download, which may be an older one [the latest]",
-        text => ReleaseVersion.IsValid(text) ? text : throw new FormatException("expected a version such as 0.4.0"));
+        text => ReleaseVersion.IsValid(text) ? text : throw new FormatException("expected a version such as 0.7.0"));
     private readonly Option<bool> _check =
         Flag.Switch("--check", "only check whether the upgrade is possible, and show its order");
     private readonly Option<string?> _key = Flag.Text(
@@ -57,10 +57,14 @@ internal sealed class UpgradeCommand(Func<ReleaseSettings> settings)
 
     private async Task<int> InstallOfferedAsync(Session session, ParseResult parse, CancellationToken cancellation)
     {
+        var named = parse.GetValue(_version);
+        if (ReleaseWindow.IsTooOld(named))
+            throw new RefusedException(
+                $"--to {named}: release {ReleaseWindow.Own} works with none before {ReleaseWindow.Oldest}; to go back "
+                + "further, restore a backup from before the upgrade");
         var progress = ClusterUpgrade.ProgressOf(session);
         var offered = new OfferedRelease(settings(), NamedKey(parse), progress);
         var found = await FoundMachines.FindAsync(session, new UpgradeCalls(session), cancellation);
-        var named = parse.GetValue(_version);
         var version = named ?? await offered.FindLatestAsync(found.Machines, cancellation);
         progress.WriteLine(named is null
             ? $"the latest release at {offered.Place} is {version}" : $"release {version} comes from {offered.Place}");

@@ -9,6 +9,7 @@ using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Upgrading;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -122,7 +123,8 @@ internal sealed class Sessions(
         Action accepted, CancellationToken cancellation)
     {
         var said = await ReadRegisterAsync(nodeId, requests, cancellation);
-        if (RegisterCheck.Refusal(store.State, said) is { } refusal)
+        var tooOld = ReleaseWindow.RefuseCaller(said.Description?.Version);
+        if ((tooOld ?? RegisterCheck.Refusal(store.State, said)) is { } refusal)
             throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
         if (NodeConditions.IsShutOut(store.State.Nodes.GetValueOrDefault(nodeId), said.DiskIsBroken))
             throw new RpcException(new Status(StatusCode.Unavailable, "this node counts as lost until its disk works"));

@@ -196,7 +196,7 @@ public sealed class ControlServer : IAsyncDisposable
         settings.Save(directory.Settings);
         var enrolment = new Enrolment(directory, settings, logger);
         var identity = await IdentityAsync(options, directory, settings, enrolment, logger, cancellation);
-        if (isMember && !directory.ContinuesAlone)
+        if (directory.Founding is null && !directory.ContinuesAlone)
             await new Standing(directory, settings, identity).CheckAsync(cancellation);
         var refusals = new RefusalLog(loggers.CreateLogger("refused"), TimeProvider.System);
         var revocations = new RevocationCheck(identity);

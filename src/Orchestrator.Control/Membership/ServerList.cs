@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Upgrading;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;
@@ -27,11 +28,11 @@ internal sealed class ServerList(ReplicatedStore store, Proposals proposals, Ide
         try
         {
             await store.ReadBarrierAsync(cancellation);
-            if (knownLevel < store.State.FormatLevel)
+            if (Math.Max(store.State.FormatLevel, ReleaseWindow.OldestLevel) is var needed && knownLevel < needed)
                 throw Refusals.Precondition(
                     $"the release of orcd on {server.Hostname} is too old for this cluster (it reads data up to format "
-                    + $"level {knownLevel}, and the cluster uses {store.State.FormatLevel}); install the release of "
-                    + "the other servers there");
+                    + $"level {knownLevel}, and the cluster needs {needed}); install release "
+                    + $"{ReleaseWindow.Own} there");
             if (store.State.Cluster!.AbandonedServers.Any(s => s.Id == server.Id))
                 throw Refusals.Precondition(Continuing.Refusal(null, store.State.Cluster.Servers[0].ApiAddress));
             await ReplaceAsync(server, caller, cancellation);

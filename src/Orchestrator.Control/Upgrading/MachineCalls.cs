@@ -15,8 +15,6 @@ namespace Orchestrator.Control.Upgrading;
 /// </summary>
 internal sealed class MachineCalls(ReplicatedStore store, Leader leader, MachineUpgrade own, Identity identity)
 {
-    private const string TooOld = "runs a release without 'orc upgrade'; upgrade this machine by hand";
-
     public async Task<UpgradeAnswer> CallAsync(UpgradeCall call, CancellationToken cancellation)
     {
         var state = store.State;
@@ -52,17 +50,9 @@ internal sealed class MachineCalls(ReplicatedStore store, Leader leader, Machine
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
-            // Servers of earlier releases do not know this call, and refuse it with one of these two status codes.
-            return new UpgradeAnswer
-            {
-                Error = e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unimplemented
-                    ? $"the server {TooOld}" : $"the server does not answer: {ReasonOf(e)}",
-            };
+            return new UpgradeAnswer { Error = $"the server does not answer: {CallFailures.Describe(e)}" };
         }
     }
-
-    private static string ReasonOf(RpcException e) =>
-        CallFailures.Describe(e);
 
     private async Task<UpgradeAnswer> CallNodeAsync(UpgradeCall call, CancellationToken cancellation)
     {
@@ -81,9 +71,8 @@ internal sealed class MachineCalls(ReplicatedStore store, Leader leader, Machine
         }
         catch (Exception e) when (e is RpcException or IOException && !cancellation.IsCancellationRequested)
         {
-            // The stream has ended without an answer, because the agent was stopped, or has an earlier release without
-            // this call.
+            // The stream has ended without an answer, because the agent was stopped.
         }
-        return new UpgradeAnswer { Error = $"the agent was stopped meanwhile, or {TooOld}" };
+        return new UpgradeAnswer { Error = "the agent was stopped meanwhile" };
     }
 }

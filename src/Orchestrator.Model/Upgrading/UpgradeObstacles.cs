@@ -11,16 +11,38 @@ public static class UpgradeObstacles
     // programs beside the old ones during the upgrade.
     private const int InstalledRatio = 5;
 
-    // The first release that knows each format level, beginning with level 2.
-    private static readonly string[] s_firstWithLevel = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"];
+    // The first release that knows each format level, beginning with that of the oldest supported release.
+    private static readonly string[] s_firstWithLevel = [ReleaseWindow.Oldest, "0.8.0"];
 
     /// <summary>Returns the reason why the servers of a release cannot read the cluster's data, if there is one.
     /// </summary>
     public static IEnumerable<string> OfFormat(string version, int level) =>
-        from needed in s_firstWithLevel.Skip(level - 2).Take(level > 1 ? 1 : 0)
+        from needed in s_firstWithLevel.Skip(level - ReleaseWindow.OldestLevel).Take(1)
         where ReleaseVersion.IsValid(version) && ReleaseVersion.Order.Compare(version.Split('-')[0], needed) < 0
         select $"release {version} cannot read the cluster's data, which has format level {level} and needs release "
             + $"{needed} or later; to go back, restore a backup from before the upgrade";
+
+    /// <summary>
+    /// Names the machines that this release would refuse. Nodes that are down count too, because no upgrade could reach
+    /// them after their return.
+    /// </summary>
+    /// <param name="machines">The machines that answer.</param>
+    /// <param name="absent">The nodes that do not answer.</param>
+    /// <param name="level">The format level of the cluster.</param>
+    public static IEnumerable<string> OfOldReleases(
+        IEnumerable<UpgradeMachine> machines, IEnumerable<Node> absent, int level)
+    {
+        const string TooOld = $"which is before {ReleaseWindow.Oldest}";
+        foreach (var machine in machines)
+            if (machine.Members.Select(m => m.Programs.Version).FirstOrDefault(ReleaseWindow.IsTooOld) is { } version)
+                yield return $"{machine.Hostname} runs release {version}, {TooOld}; {ReleaseWindow.Remedy}";
+        foreach (var node in absent.Where(node => ReleaseWindow.IsTooOld(node.Description?.Version)))
+            yield return $"{node.Hostname} is down and has release {node.Description.Version}, {TooOld}; install "
+                + $"release {ReleaseWindow.Oldest} there, or remove it with `orc node rm {node.Hostname}`";
+        if (level < ReleaseWindow.OldestLevel)
+            yield return $"the cluster has format level {level}, and an upgrade needs {ReleaseWindow.OldestLevel}; "
+                + $"it rises some seconds after all servers run release {ReleaseWindow.Oldest}";
+    }
 
     /// <param name="machines">The machines to upgrade.</param>
     /// <param name="archiveBytes">The size of the compressed release.</param>

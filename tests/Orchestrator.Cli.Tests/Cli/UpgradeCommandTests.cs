@@ -19,15 +19,4 @@ public sealed class UpgradeCommandTests : IDisposable
         Assert.Contains("--sha256", error, StringComparison.Ordinal);
         Assert.Empty(cluster.Requests);
     }
-
-    [Fact]
-    public async Task Servers_of_an_earlier_release_are_upgraded_by_hand()
-    {
-        await using var cluster = await FakeCluster.StartAsync();
-        cluster.Info.Servers.Add(new ServerMember { Id = "s1", Hostname = "server1" });
-        var release = await ReleaseFile.ReadAsync(_archive, TestContext.Current.CancellationToken);
-        var (exitCode, _, error) = await cluster.OrcAsync(["upgrade", _archive, "--sha256", release.Digest]);
-        Assert.Equal(1, exitCode);
-        Assert.Contains("docs/operating/upgrade.md", error, StringComparison.Ordinal);
-    }
 }

@@ -30,6 +30,7 @@ internal sealed class MixedCluster : Upgrades.UpgradesBase, IAsyncDisposable
     private MixedCluster(FakeCluster api)
     {
         _api = api;
+        api.Info.FormatLevel = FormatLevel.Seventh;
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, l => l.Protocols = HttpProtocols.Http2));
@@ -38,6 +39,8 @@ internal sealed class MixedCluster : Upgrades.UpgradesBase, IAsyncDisposable
         _host.MapGrpcService<FakeCluster>();
         _host.MapGrpcService<MixedCluster>();
     }
+
+    public FakeCluster Api => _api;
 
     public int Uploads { get; private set; }
 
@@ -116,7 +119,7 @@ internal sealed class MixedCluster : Upgrades.UpgradesBase, IAsyncDisposable
 
     private MachinePrograms AddPrograms(string name, string architecture) => _machines[name] = new MachinePrograms
     {
-        Place = name, Directory = "/usr/bin", Version = "0.4.0", Architecture = architecture, Current = true,
+        Place = name, Directory = "/usr/bin", Version = "0.8.0", Architecture = architecture, Current = true,
         FreeBytes = 1 << 30, FreeProgramBytes = 1 << 30,
     };
 }

@@ -15,7 +15,7 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _cluster = await MixedCluster.StartAsync();
-        // Release 0.3.0 reports no architecture.
+        // Release 0.7.0 reports no architecture.
         _cluster.AddServer("old", "");
     }
 
@@ -34,7 +34,7 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
         _cluster.AddWorker("pc", "amd64");
         string[] archives = [Archive("arm64"), Archive("amd64")];
         (await UpgradeAsync(namesDirectory ? [_directory.FullName] : archives)).Succeeded();
-        Assert.Equal([("amd64", "0.5.0"), ("amd64", "0.5.0"), ("arm64", "0.5.0")], _cluster.Installed.Values);
+        Assert.Equal([("amd64", "0.9.0"), ("amd64", "0.9.0"), ("arm64", "0.9.0")], _cluster.Installed.Values);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
 
     [Fact]
     public Task The_programs_count_and_not_the_name_of_the_file() => AssertRefusedAsync(
-        "linux-amd64.tar.gz has programs for arm64", Write("0.5.0-linux-amd64", TestArchive.Of("arm64", "0.5.0")));
+        "linux-amd64.tar.gz has programs for arm64", Write("0.9.0-linux-amd64", TestArchive.Of("arm64", "0.9.0")));
 
     [Fact]
     public Task An_archive_that_mixes_architectures_is_refused() => AssertRefusedAsync(
@@ -65,11 +65,11 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
 
     [Fact]
     public Task Two_archives_for_one_architecture_are_refused() =>
-        AssertRefusedAsync("both have programs for amd64", Archive("amd64"), Archive("amd64", "0.6.0"));
+        AssertRefusedAsync("both have programs for amd64", Archive("amd64"), Archive("amd64", "0.10.0"));
 
     [Fact]
     public Task A_cut_archive_is_refused() =>
-        AssertRefusedAsync("is damaged", Write("cut", TestArchive.Of("amd64", "0.5.0")[..1300]));
+        AssertRefusedAsync("is damaged", Write("cut", TestArchive.Of("amd64", "0.9.0")[..1300]));
 
     [Fact]
     public Task An_empty_directory_is_refused() => AssertRefusedAsync("has no archive", _directory.FullName);
@@ -86,8 +86,8 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
     public async Task Archives_of_two_releases_replace_nothing()
     {
         _cluster.AddWorker("pi", "arm64");
-        var result = await UpgradeAsync(Archive("amd64"), Archive("arm64", "0.6.0"));
-        Assert.Contains("linux-arm64.tar.gz has release 0.6.0", result.Error, StringComparison.Ordinal);
+        var result = await UpgradeAsync(Archive("amd64"), Archive("arm64", "0.10.0"));
+        Assert.Contains("linux-arm64.tar.gz has release 0.10.0", result.Error, StringComparison.Ordinal);
         Assert.Empty(_cluster.Installed);
     }
 
@@ -109,7 +109,7 @@ public sealed class MixedUpgradeTests : IAsyncLifetime
     private Task<CommandResult> UpgradeAsync(params string[] archives) => _cluster.UpgradeAsync(
         UpgradeCommand.Create, [.. _digests.SelectMany(digest => new[] { "--sha256", digest }), .. archives]);
 
-    private string Archive(string architecture, string version = "0.5.0") =>
+    private string Archive(string architecture, string version = "0.9.0") =>
         Write($"{version}-linux-{architecture}", TestArchive.Of(architecture, version));
 
     private string Write(string name, byte[] content)

@@ -7,19 +7,10 @@ namespace Orchestrator.Tests.Model.Upgrading;
 public sealed class UpgradeObstaclesTests
 {
     [Theory]
-    [InlineData("0.3.0", 4, true)]
-    [InlineData("0.2.9", 3, true)]
-    [InlineData("0.3.0", 3, false)]
-    [InlineData("0.4.0-rc.1", 4, false)]
-    [InlineData("0.4.0", 5, true)]
-    [InlineData("0.5.0", 5, false)]
-    [InlineData("0.5.0", 6, true)]
-    [InlineData("0.6.0", 6, false)]
     [InlineData("0.6.0", 7, true)]
     [InlineData("0.7.0", 7, false)]
     [InlineData("0.7.0", 8, true)]
     [InlineData("0.8.0", 8, false)]
-    [InlineData("0.1.0", 0, false)]
     [InlineData("0.1.0", FormatLevel.Newest, true)]
     public void A_release_must_know_the_format_of_the_cluster(string version, int level, bool isRefused) =>
         Assert.Equal(isRefused, UpgradeObstacles.OfFormat(version, level).Any());
