@@ -12,6 +12,7 @@ namespace Orchestrator.Cli.Backups;
 internal static class BackupCommand
 {
     private const int PasswordBytesMax = 4096;
+    private const string FileNamedNow = "to write a file of this name, run `orc cluster backup ./now`";
 
     public static Command Create(Shell shell)
     {
@@ -21,21 +22,27 @@ internal static class BackupCommand
             "backup", "Save the whole state of the cluster, with its secrets and keys, in an encrypted file")
         {
             file, password, VerifyCommand.Create(shell), BackupScheduleCommand.Create(shell),
-            CreateNow(shell, password),
+            CreateNow(shell),
         };
         return shell.On(command, (session, parse, cancellation) =>
             WriteAsync(session, parse.GetRequiredValue(file), parse.GetValue(password), cancellation));
     }
 
-    // Scripts without a schedule mean a file of this name. So do those with a password, because a schedule has its own.
-    private static Command CreateNow(Shell shell, Option<string?> password) => shell.On(
-        new Command("now", "Run the schedule now; without one, or with --password-file, write the file now")
+    // Who gives a password means a file, because a schedule has its own. So the option stays, for the advice.
+    private static Command CreateNow(Shell shell)
+    {
+        var password = new Option<string?>("--password-file") { Hidden = true };
+        var command = new Command("now", "Make the backups of the schedule now") { password };
+        return shell.On(command, async (session, parse, cancellation) =>
         {
-            password,
-        },
-        async (session, parse, cancellation) =>
-            parse.GetValue(password) is null && await BackupScheduleCommand.TryRunNowAsync(session, cancellation)
-                ? ExitCode.Done : await WriteAsync(session, "now", parse.GetValue(password), cancellation));
+            if (parse.GetValue(password) is not null)
+                throw new RefusedException(
+                    $"`now` runs the schedule, which has its own password; {FileNamedNow}", ExitCode.Usage);
+            return await BackupScheduleCommand.TryRunNowAsync(session, cancellation) ? ExitCode.Done
+                : throw new RefusedException(
+                    $"the cluster has no schedule, which `orc cluster backup schedule` makes; {FileNamedNow}");
+        });
+    }
 
     private static async Task<int> WriteAsync(
         Session session, string target, string? passwordFile, CancellationToken cancellation)

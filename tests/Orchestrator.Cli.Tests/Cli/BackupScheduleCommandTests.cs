@@ -54,12 +54,20 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
         Assert.Contains("an earlier release", error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_word_now_with_a_password_means_a_file_beside_a_schedule()
+    [Theory, InlineData(1), InlineData(2, "--password-file", "/no/password")]
+    public async Task The_word_now_is_never_taken_for_a_file(int expected, params string[] options)
     {
-        _cluster.Backups.Plan = new BackupPlan { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5 };
+        var (exitCode, _, error) = await _cluster.OrcAsync(["cluster", "backup", "now", .. options]);
 
-        var (_, _, error) = await _cluster.OrcAsync(["cluster", "backup", "now", "--password-file", "/no/password"]);
+        Assert.Equal(expected, exitCode);
+        Assert.Contains("run `orc cluster backup ./now`", error, StringComparison.Ordinal);
+        Assert.DoesNotContain(_cluster.Requests.OfType<ScheduleBackupsRequest>(), request => request.Now);
+    }
+
+    [Fact]
+    public async Task The_advised_path_means_a_file()
+    {
+        var (_, _, error) = await _cluster.OrcAsync(["cluster", "backup", "./now", "--password-file", "/no/password"]);
 
         Assert.Contains("/no/password", error, StringComparison.Ordinal);
         Assert.Empty(_cluster.Requests.OfType<ScheduleBackupsRequest>());
