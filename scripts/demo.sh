@@ -36,7 +36,6 @@ $lab down "$dir"
 trap clean_up EXIT
 say "Three servers and three agents join (each has its own network and files)"
 $lab up "$dir" 3 3
-orc cluster set defaults=2027
 orc cluster info
 orc node ls
 

@@ -1,4 +1,4 @@
-# Sourced by peers.sh: Orchestrator, with the recommended defaults. Its warm-up brings the image to all workers.
+# Sourced by peers.sh: Orchestrator. Its warm-up brings the image to all workers.
 # shellcheck disable=SC2154,SC2034 # rows.sh describes the shared variables.
 ours_start() {
   local host token
@@ -18,7 +18,6 @@ ours_start() {
 ours_submit() {
   cat >"$dir/$1.yaml" <<END
 name: $1
-x-orc-defaults: ${DEFAULTS:-2027}
 services:
   $1: {image: "$image", environment: {SERVICE: $1, RELEASE: "$3"}, ports: [${4:+\"$4:80\"}], deploy: {replicas: $2}}
 END

@@ -21,7 +21,8 @@ public sealed class DailyVerbTests : IAsyncLifetime
 
         var bad = await _lab.ApplyAsync(Describe("echo no database; exit 3"));
         Assert.Contains("web.1 | no database", bad.Error);
-        Assert.Contains("for safer updates:  run `orc cluster set defaults=2027`", bad.Error);
+        Assert.Contains("version 2 was rolled back to 1", bad.Error);
+        Assert.Contains("daily/web still serves, with 1 of 1 replicas", bad.Error);
         Assert.Contains("daily/web", (await _lab.OrcAsync("status")).Succeeded());
 
         (await _lab.OrcAsync("rollback", "daily")).Succeeded();

@@ -4,7 +4,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>
-/// A failed update is rolled back automatically and reports the reason, while the service continues to serve.
+/// A failed update of a plain file is rolled back and reports the reason, while the service continues to serve.
 /// </summary>
 [Slow(Part.Cluster)]
 public sealed class RolloutTests(Lab lab) : LabTest
@@ -108,8 +108,5 @@ public sealed class RolloutTests(Lab lab) : LabTest
             {more}
             deploy:
               replicas: 2
-              update_config:
-                order: start-first
-                failure_action: rollback
         """;
 }

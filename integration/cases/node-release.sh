@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A Node.js server without a handler for SIGTERM gets a good and a crashing release, with the recommended defaults.
+# A Node.js server without a handler for SIGTERM gets a good and a crashing release, without any setting.
 # No request fails at its route or its port. With uploads in a volume, none fails at its route.
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -18,7 +18,6 @@ server.keepAliveTimeout = 0;
 setTimeout(() => process.env.RELEASE === "bad" ? require("missing") : server.listen(3000), 1000);
 END
 publish node:1
-must orc cluster set defaults=2027
 
 release() { # NAME [KEYS]
   local common="image: '$registry/node:1', command: [$node, /server.js], environment: { RELEASE: $1 }"

@@ -45,11 +45,9 @@ await withBrowser(async (page) => {
   await page.goto(link);
   await awaitText(page, "Running");
   assert.equal(page.url(), url);
-  await apply(
-    stack,
-    { services: { web: service("printf '<img src=/x> no database\\033[2J\\n'; exit 3") } },
-    "--detach",
-  );
+  const crashing = service("printf '<img src=/x> no database\\033[2J\\n'; exit 3");
+  const deploy = { update_config: { failure_action: "pause" } };
+  await apply(stack, { services: { web: { ...crashing, deploy } } }, "--detach");
   await rollBack(page);
   await applyFile(page);
   await follow(page, "Overview");

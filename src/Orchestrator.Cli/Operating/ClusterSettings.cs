@@ -17,7 +17,6 @@ internal static class ClusterSettings
         "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
         "traefik-labels=warn|routes|ignore", "wireguard=on|off", "name=NAME",
         "node-silent-after=DURATION", "node-down-after=DURATION", "job-lost-after=DURATION",
-        "defaults=2027|none",
     ];
 
     private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
@@ -36,14 +35,13 @@ internal static class ClusterSettings
                 + "whether all traffic between workers goes through WireGuard; "
                 + "what alerts call the cluster; "
                 + "after which silence of a node traffic avoids it (3s), its replicas are replaced (20s), and its "
-                + "jobs with one attempt fail (5m); "
-                + "which defaults the next applies get",
+                + "jobs with one attempt fail (5m)",
         };
         settings.Validators.Add(result =>
         {
             foreach (var token in result.Tokens.Where(t =>
                 !Read(t.Value, new UpdateCluster()) && SecretSetting.Parse(t.Value) is null))
-                result.AddError($"got \"{token.Value}\"; expected {FormOf(token.Value) ?? Accepted}");
+                result.AddError(DescribeError(token.Value));
         });
         return shell.On(new Command("set", "Change settings of the cluster") { settings }, async (session, parse, cancellation) =>
         {
@@ -68,12 +66,14 @@ internal static class ClusterSettings
         + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
         + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
         + (settings.Name.Length > 0 ? $" name={settings.Name}" : "")
-        + (settings.Defaults.Length > 0 ? $" defaults={settings.Defaults}" : "")
         + (settings.Wireguard ? " wireguard=on" : "")
         + Said("node-silent-after", settings.Silence?.SilentAfterMs)
         + Said("node-down-after", settings.Silence?.DownAfterMs)
         + Said("job-lost-after", settings.Silence?.JobLostAfterMs)
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
+
+    private static string DescribeError(string setting) => setting.Split('=', 2) is ["defaults", var set]
+        ? $"defaults: {DefaultKeys.FindSetError(set)}" : $"got \"{setting}\"; expected {FormOf(setting) ?? Accepted}";
 
     private static string? FormOf(string setting) =>
         Array.Find(s_forms, form => form.Split('=')[0] == setting.Split('=')[0]);
@@ -99,7 +99,7 @@ internal static class ClusterSettings
             case ["name", var name]:
                 update.Name = name;
                 return true;
-            case ["defaults", var set] when DefaultKeys.IsSet(set):
+            case ["defaults", var set] when DefaultKeys.FindSetError(set) is null:
                 update.Defaults = set;
                 return true;
             case ["wireguard", "on" or "off"]:

@@ -7,6 +7,7 @@ using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Packages;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Upgrading;
 using Orchestrator.Transport;
@@ -36,7 +37,6 @@ internal sealed class SetupCommands
     private readonly Option<bool> _ssh =
         Flag.Switch("--ssh", "reach the cluster through ssh from now on [only if its port is closed]");
 
-    private readonly Option<string?> _defaults = DefaultsChoice.CreateOption();
     private readonly RestoreSourceOptions _restore = new RestoreSourceOptions();
 
     public static Command Init(Shell shell)
@@ -45,7 +45,7 @@ internal sealed class SetupCommands
         var name = Flag.Text("--name", "NAME", "your name for the cluster in `orc context ls` [the host]");
         var command = setup.Create("init", "Make a cluster of one machine through ssh, and use it from now on", name);
         command.Add(setup._ssh);
-        command.Add(setup._defaults);
+        command.Add(CreateDefaultsOption());
         setup._restore.AddTo(command);
         return shell.On(
             command,
@@ -61,6 +61,18 @@ internal sealed class SetupCommands
         return shell.On(
             command,
             (session, parse, cancellation) => setup.AddAsync(session, parse, parse.GetValue(server), cancellation));
+    }
+
+    // Scripts pass this option, although there is nothing to choose.
+    private static Option<string?> CreateDefaultsOption()
+    {
+        var option = new Option<string?>("--defaults") { Hidden = true };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [var set] && DefaultKeys.FindSetError(set.Value) is { } error)
+                result.AddError($"--defaults: {error}");
+        });
+        return option;
     }
 
     private Command Create(string name, string description, Option own) =>
@@ -103,9 +115,6 @@ internal sealed class SetupCommands
         context = direct
             ?? await ThroughSshAsync(session, context, parse.GetRequiredValue(_machine), result.NodeId, cancellation);
         session.Contexts.Save(saved, context);
-        using (var channel = ClusterConnection.WithSsh(new ServerChannel(context.Servers, context.ToCredentials())))
-            await DefaultsChoice.MakeAsync(
-                session, new Api.ApiClient(channel), parse.GetValue(_defaults), cancellation);
         session.Out.WriteLine($"the cluster is ready, and orc uses it as the context {saved}");
         if (request.Restore is not null)
             session.Out.WriteLine("add its other machines with `orc node add`, and then run `orc cluster restore`");

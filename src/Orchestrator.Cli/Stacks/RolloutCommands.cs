@@ -63,9 +63,8 @@ internal static class RolloutCommands
             {
                 Service = found.Id, Verb = RolloutVerb.RolloutUndo, OpensRoutes = parse.GetValue(opens),
             };
-            // A script that aborts after a failed apply finds that the default rollback has done its work.
-            var isBack = found.FindRolledBackVersion()?.Spec.Update.IsDefault(DefaultKeys.FailureKey) == true;
-            return found.IsUnderWay() || isBack
+            // A script that aborts after a failed apply finds that the automatic rollback has done its work.
+            return found.IsUnderWay() || found.FindRolledBackVersion() is not null
                 ? await SteerAsync(session, parse, (waiting, consent), request, cancellation)
                 : throw new RefusedException(
                     $"service {found.Id} has no rollout that could be cancelled; to return to an earlier version, use "

@@ -2,7 +2,6 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
-using Orchestrator.Model.Specs;
 using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
@@ -35,9 +34,6 @@ internal sealed class StackAccount(Session session, WatchStackResponse stack)
             // An apply that changes nothing does not repeat a job.
             if (service is { IsJob: true, Outcome: Outcome.Failed, Culprit: { } job } && !job.IsLive())
                 session.Error.WriteLine($"  to run it again:  orc rollout restart {job.ServiceId}");
-            if (LacksDefaults(service))
-                session.Error.WriteLine(
-                    "  for safer updates:  run `orc cluster set defaults=2027`, or write `x-orc-defaults: 2027`");
         }
         return ExitCode.Failed;
     }
@@ -56,10 +52,6 @@ internal sealed class StackAccount(Session session, WatchStackResponse stack)
             if (ServiceAddresses.Of(service, nodes, stack.Replicas) is [_, ..] addresses)
                 session.Out.WriteLine($"{service.Name} is at {Text.OneLine(string.Join(", ", addresses))}");
     }
-
-    private bool LacksDefaults(ServiceProgress service) => service is { Advice.Length: > 0, IsJob: false }
-        && stack.Services.FirstOrDefault(status => status.Service.Name == service.Name)?.Service.Spec is { } spec
-        && !spec.HasDefaults();
 
     private static string? FindNextStep(ServiceProgress service, FailureAccount account) =>
         service.Culprit is { } waiting && waiting.HasNoPlace()

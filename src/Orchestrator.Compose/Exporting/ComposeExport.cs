@@ -15,11 +15,11 @@ public sealed record ComposeExport(string Text, IReadOnlyList<string> Warnings)
 
     /// <param name="present">The stack. An external secret with a version keeps that version.</param>
     /// <param name="hidesValues">Values that may contain a password become placeholders.</param>
-    /// <param name="getsDefaults">True if an apply of the file gets the recommended defaults.</param>
-    public static ComposeExport Of(StackSpec present, bool hidesValues = false, bool getsDefaults = false)
+    public static ComposeExport Of(StackSpec present, bool hidesValues = false)
     {
+        present = RecommendedDefaults.ReplaceNone(present);
         var spec = WrittenStacks.Reduce(present);
-        var written = getsDefaults ? RecommendedDefaults.FindWritten(present) : new WrittenKeys();
+        var written = RecommendedDefaults.FindWritten(present);
         var attempt = Try(spec, written, new HashSet<string>());
         if (attempt.Failed.Count > 0)
             attempt = Try(spec, written, attempt.Failed);

@@ -24,7 +24,6 @@ internal static class StackWriter
         {
             { "name", spec.Name },
             { StoredParts.Key, true },
-            { DefaultKeys.Key, spec.Defaults },
             { "x-orc-traefik", If(spec.Services.Any(HasIdleLabels), "ignore") },
             { "x-orc-preview", spec.Preview is { } preview ? Preview(preview) : null },
             {
@@ -43,7 +42,7 @@ internal static class StackWriter
     {
         var lines = stack.Services.Where(service => service.HasDefaults()).SelectMany(
             service => RecommendedDefaults.Describe(service).Select(line => $"  {line}").Prepend($"{service.Name}:"));
-        return !lines.Any() ? "" : "# The recommended defaults have added these values. A key that you write wins.\n"
+        return !lines.Any() ? "" : "# These values are defaults. A key that you write wins.\n"
             + string.Concat(lines.Select(line => $"#   {line}\n"));
     }
 

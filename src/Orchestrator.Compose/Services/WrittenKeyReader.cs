@@ -4,8 +4,8 @@ using static Orchestrator.Model.Specs.DefaultKeys;
 
 namespace Orchestrator.Compose.Services;
 
-/// <summary>Finds the keys that a file has with the values of the classic defaults. They leave no trace in a spec, but
-/// must win over the recommended defaults.</summary>
+/// <summary>Finds the keys that a file has with values such as stop-first and pause. They leave no trace in a spec,
+/// but must win over the defaults.</summary>
 internal static class WrittenKeyReader
 {
     public static WrittenKeys Read(StackDraft stack) =>

@@ -18,7 +18,7 @@ internal static class StackReader
         { "secrets", (f, s) => SecretReader.Read(f, s, SecretKind.Secret) },
         { "configs", (f, s) => SecretReader.Read(f, s, SecretKind.Config) },
         { "x-orc-traefik", ReadTraefikMode },
-        { "x-orc-defaults", (f, s) => s.Spec.Defaults = f.OneOf(DefaultKeys.Recommended, DefaultKeys.None) ?? "" },
+        { "x-orc-defaults", ReadDefaults },
         { "x-orc-preview", PreviewReader.Read },
         { "x-orc-keep", (f, s) => s.KeepsStored = f.Flag() ?? false },
     };
@@ -46,6 +46,16 @@ internal static class StackReader
     /// </summary>
     public static bool IsNote(Field field) =>
         field.Key.StartsWith("x-", StringComparison.Ordinal) && !field.IsMapping && !field.IsNull;
+
+    private static void ReadDefaults(Field field, StackDraft draft)
+    {
+        if (field.Written(DefaultKeys.Recommended) is not { } name)
+            return;
+        if (DefaultKeys.FindSetError(name) is { } error)
+            field.Refuse(error);
+        else
+            draft.Spec.Defaults = name;
+    }
 
     private static void ReadTraefikMode(Field field, StackDraft draft)
     {

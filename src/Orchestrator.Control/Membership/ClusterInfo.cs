@@ -6,6 +6,7 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Model.Validation;
@@ -30,6 +31,8 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         var update = request.Update ?? new();
         if (LevelRules.Error(update, store.State.FormatLevel) is { } error)
             throw Refusals.Precondition(error);
+        if (DefaultKeys.FindSetError(update.Defaults) is { } unknown)
+            throw Refusals.Invalid($"cluster: defaults: {unknown}");
         var result = await proposals.ProposeAsync(
             new Operation { UpdateCluster = update }, "", caller.Actor, cancellation);
         return result.Refusal is null ? Settings(store.State.Cluster!) : throw Refusals.Of(result.Refusal);
@@ -160,6 +163,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         TraefikLabels = cluster.TraefikLabels,
         Wireguard = cluster.Wireguard,
         Name = cluster.Name,
-        Defaults = cluster.Defaults,
+        Defaults = DefaultKeys.Recommended,
     };
 }

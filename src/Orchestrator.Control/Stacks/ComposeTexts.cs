@@ -117,11 +117,8 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         return errors.Concat(SpecRules.Check(spec));
     }
 
-    private static ComposeExport Export(ClusterState state, string stack, bool hidesValues)
-    {
-        var present = PresentStacks.Of(state, stack);
-        return ComposeExport.Of(present, hidesValues, RecommendedDefaults.AreChosen(state, present));
-    }
+    private static ComposeExport Export(ClusterState state, string stack, bool hidesValues) =>
+        ComposeExport.Of(PresentStacks.Of(state, stack), hidesValues);
 
     private async Task<Accepted> AcceptAsync(ComposeProject project, Caller caller, CancellationToken cancellation)
     {

@@ -86,8 +86,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         var id = service.Id;
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
         steer.SteerRollout.OpensRoutes = request.OpensRoutes && proposals.Level >= FormatLevel.Sixth;
-        steer.SteerRollout.ConfirmsRollback = request is { Verb: RolloutVerb.RolloutUndo, ToVersion: 0 }
-            && RecommendedDefaults.ConfirmsRollback(store.State, service);
+        // A script that undoes after each failed apply must not go back twice after an automatic rollback.
+        steer.SteerRollout.ConfirmsRollback = request is { Verb: RolloutVerb.RolloutUndo, ToVersion: 0 };
         Expect(steer.SteerRollout, request.ExpectedSpecRevision);
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);

@@ -97,6 +97,7 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         if (StackMerge.NamesOf(sent).Count is 0 or > SpecRules.ServicesMax)
             throw Refusals.Invalid(
                 $"stack {sent.Name}: a part needs 1 to {SpecRules.ServicesMax} services, networks, secrets or configs");
+        StackResolver.CheckDefaults(sent);
         // Only the secrets that the stack has already may keep their versions.
         foreach (var secret in sent.Secrets)
             secret.Version = "";

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Control.Leading;
@@ -32,8 +33,7 @@ internal sealed class StackResolver(
         StackSpec? sent, ProjectOffer? offer, ImageHints hints, Caller caller, CancellationToken cancellation,
         bool isPart = false, PreviewOptions? options = null, WrittenKeys? written = null)
     {
-        if (sent is null)
-            throw Refusals.Invalid("stack: spec is missing");
+        CheckSent(sent, isPart);
         await store.ReadBarrierAsync(cancellation);
         caller = caller with { Distrusts = options?.Untrusted == true };
         var preview = PreviewRequest.Of(store.State, sent.Name, caller, options);
@@ -66,8 +66,7 @@ internal sealed class StackResolver(
         var secrets = new SecretContents(spec, contents, state, key);
         RefuseAny(secrets.FindVariableErrors());
         // The defaults depend on the volumes of the images and on the chosen ports.
-        if (RecommendedDefaults.AreChosen(state, spec))
-            RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent));
+        RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent));
         Remark(FindingKind.Routes, CheckRoutes(spec, state, contents));
         Remark(FindingKind.Ports, leader.Current?.Sessions.Machines.TakenPortsOf(spec, state) ?? []);
         var confinement = Confine(caller, state, spec, hints);
@@ -99,6 +98,12 @@ internal sealed class StackResolver(
         };
     }
 
+    public static void CheckDefaults(StackSpec sent)
+    {
+        if (DefaultKeys.FindSetError(sent.Defaults) is { } error)
+            throw Refusals.Invalid($"stack: {DefaultKeys.Key}: {error}");
+    }
+
     public Confinement Confine(Caller caller, ClusterState state) => new(caller, state, images.Nodes());
 
     public static void Validate(StackSpec spec, ClusterState state, params Secret[] contents) =>
@@ -112,6 +117,15 @@ internal sealed class StackResolver(
         throw StackValidation.RefusalOf(put, state) is { Kind: RefusalKind.Forbidden } quota
             && quota.Message == message
             ? Refusals.Denied(message) : Refusals.Invalid(message);
+    }
+
+    private static void CheckSent([NotNull] StackSpec? sent, bool isPart)
+    {
+        if (sent is null)
+            throw Refusals.Invalid("stack: spec is missing");
+        // A part has the value of its stored stack.
+        if (!isPart)
+            CheckDefaults(sent);
     }
 
     private ImageHints KeepImages(StackSpec spec, StoredParts stored, ImageHints hints)

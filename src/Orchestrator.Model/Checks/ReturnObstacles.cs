@@ -1,6 +1,9 @@
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Services;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Checks;
 
@@ -10,7 +13,8 @@ internal static class ReturnObstacles
     public static string? Find(ServiceReturn way) =>
         Rollouts.Obstacle(way.Service, way.Target, way.State.Networks.GetValueOrDefault, way.State.Services.Values)
         ?? Rollouts.FindWeakness(way.State.Accounts, way.Service, way.Target) ?? FindMissingPermit(way)
-        ?? MountChecks.FindObstacle(way.State, way.Service, way.Target.Spec) ?? FindDowngrade(way);
+        ?? MountChecks.FindObstacle(way.State, way.Service, way.Target.Spec) ?? FindDowngrade(way)
+        ?? FindImport(way.State, way.Service);
 
     private static string? FindMissingPermit(ServiceReturn way) => way.Service.Rollout is { Confined: true }
         && StackNeeds.FindUnpermitted(way.State, way.Service, way.Target.Spec) is { } need
@@ -19,4 +23,12 @@ internal static class ReturnObstacles
     private static string? FindDowngrade(ServiceReturn way) =>
         !DataGuards.WouldDowngrade(way.State, way.Service, way.Target.Spec) ? null
             : $"version {way.Service.Version} has served on its data; `orc rollback {way.Service.Id}` lets you decide";
+
+    // Nobody has asked for a default rollback, so it must not stop a program in the middle of its data.
+    private static string? FindImport(ClusterState state, Service service) =>
+        service.Spec.Update.IsDefault(DefaultKeys.FailureKey) && !UpdateRecords.IsUpdating(service)
+        && state.ReplicasOf(service.Id).All.Any(replica => replica.SpecRevision == service.SpecRevision
+            && replica.Desired == DesiredState.DesiredRunning && replica.MayBeImporting())
+            ? $"version {service.Version} may be converting its data; `orc rollback {service.Id}` lets you decide"
+            : null;
 }

@@ -12,7 +12,20 @@ public static class DefaultKeys
 
     public const string Drain = "x-orc-drain", Fence = "x-orc-fence-after";
 
+    public const string AdviceForSoleProgram =
+        "if the program cannot run twice, write `order: stop-first` in deploy.update_config";
+
+    /// <summary>Stored stacks and log entries may still have <see cref="None"/>.</summary>
     public static bool IsSet(string name) => name is "" or Recommended or None;
+
+    /// <summary>Returns the reason why new input must not name this set of defaults, or null.</summary>
+    public static string? FindSetError(string name) => name switch
+    {
+        "" or Recommended => null,
+        None => "none is no longer accepted; leave the setting out. To keep the updates of a service as they were, "
+            + "write `order: stop-first` and `failure_action: pause` in its deploy.update_config",
+        _ => $"got '{ShortText.Of(name, 20)}'; expected {Recommended}, or leave the setting out",
+    };
 
     public static bool IsDefault(this RolloutPolicy? policy, string key) => policy?.DefaultKeys.Contains(key) == true;
 

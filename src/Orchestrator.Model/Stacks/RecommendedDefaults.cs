@@ -1,12 +1,11 @@
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using static Orchestrator.Model.Specs.DefaultKeys;
 
 namespace Orchestrator.Model.Stacks;
 
-/// <summary>The recommended defaults of 2027, which the leader writes into each spec that it resolves. A released set
-/// never changes, so other values need a set with a later year.</summary>
+/// <summary>The defaults that depend on a service. The leader writes them into each spec that it resolves, so a stored
+/// spec keeps its values until its next apply.</summary>
 public static class RecommendedDefaults
 {
     private const int Quarter = 25;
@@ -38,16 +37,6 @@ public static class RecommendedDefaults
             spec => spec.FenceAfterMs = StableIdentity.FenceAfterMsMax),
     ];
 
-    public static bool AreChosen(ClusterState state, StackSpec stack) => state.FormatLevel >= FormatLevel.Seventh
-        && (stack.Defaults.Length > 0 ? stack.Defaults : state.Cluster?.Defaults) == Recommended;
-
-    /// <summary>Returns whether an undo must count an automatic rollback as its own work. A script that undoes after
-    /// each failed apply would otherwise go back twice.</summary>
-    public static bool ConfirmsRollback(ClusterState state, Service service) =>
-        service.FindRolledBackVersion()?.Spec.Update.IsDefault(FailureKey) == true
-        || service.Spec.Update.IsDefault(FailureKey)
-        || (state.Stacks.GetValueOrDefault(service.Stack) is { } stack && AreChosen(state, stack.Spec));
-
     /// <summary>Changes the given spec, which must have no defaults yet, and must list the volumes of its images.
     /// </summary>
     public static void Fill(StackSpec stack, WrittenKeys written)
@@ -70,6 +59,27 @@ public static class RecommendedDefaults
                 else
                     row.WriteInto(spec);
         return written;
+    }
+
+    /// <summary>Returns a stored stack without the value "none", which no file may have. Its author may have meant a
+    /// program that cannot run twice, so the services get policies in which the keys count as written.</summary>
+    public static StackSpec ReplaceNone(StackSpec stored)
+    {
+        if (stored.Defaults != None)
+            return stored;
+        var stack = new StackSpec(stored) { Defaults = "" };
+        foreach (var spec in stack.Services.Where(spec => !spec.HasDefaults() && !MayBeJob(stack, spec)))
+            spec.Update ??= new RolloutPolicy();
+        return stack;
+    }
+
+    /// <summary>Lists the services that were stored without defaults, and start first with them. A stored policy may
+    /// have a written order, and surely has one if other services of its stack have got their defaults.</summary>
+    public static IEnumerable<ServiceSpec> FindNewOverlaps(StackSpec stored)
+    {
+        var wasFilled = stored.Defaults == Recommended || stored.Services.Any(spec => spec.HasDefaults());
+        return stored.Services.Where(spec => spec.Container is not null && !spec.HasDefaults()
+            && (spec.Update is null || !wasFilled) && MayStartFirst(stored, spec));
     }
 
     /// <summary>Lists the defaults of a spec, such as "update_config.order: start-first".</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Upgrading;
@@ -20,8 +22,24 @@ public static class ReleaseReview
             if (ErrorsOf(stack) is { Count: > 0 } errors)
                 yield return $"stack {stack.Name} runs on, but the new release refuses it at the next 'orc apply': "
                     + string.Join("; ", errors.Take(ErrorsMost)).ReplaceLineEndings(" ");
+        if (ListNewOverlaps(question) is [_, ..] services)
+            yield return "from their next apply on, these services start a new replica before the old one stops, "
+                + $"unless their file has an order: {string.Join(", ", services)}; {DefaultKeys.AdviceForSoleProgram}";
     }
 
+    // A preview gets its keys from the file of its parent.
+    private static List<string> ListNewOverlaps(ReleaseQuestion question) =>
+    [
+        .. from stack in question.Stacks
+           where !PreviewNames.IsPreview(stack.Name)
+           from service in RecommendedDefaults.FindNewOverlaps(stack)
+           select ServiceIds.Of(stack.Name, service.Name),
+    ];
+
     private static IReadOnlyList<string> ErrorsOf(StackSpec stack) =>
+        DefaultKeys.FindSetError(stack.Defaults) is { } error
+            ? [$"{DefaultKeys.Key}: {error}", .. BrokenRulesOf(stack)] : BrokenRulesOf(stack);
+
+    private static IReadOnlyList<string> BrokenRulesOf(StackSpec stack) =>
         SpecRules.Check(stack) is { Count: > 0 } errors ? errors : [.. TemplateCheck.Errors(stack.Services)];
 }

@@ -69,13 +69,10 @@ internal sealed class ReleaseChoice(Dice dice, bool startsFirst)
         db.StableIdentity = dice.Chance(40);
     }
 
-    // Some releases take the defaults back, and the next one chooses them again.
+    // Some releases lack the defaults, like those that a server of 0.7.0 resolves.
     private StackSpec Resolve(StackSpec stack)
     {
-        if (!HasDefaults)
-            return stack;
-        stack.Defaults = startsFirst || dice.Chance(85) ? DefaultKeys.Recommended : DefaultKeys.None;
-        if (stack.Defaults == DefaultKeys.Recommended)
+        if (HasDefaults && (startsFirst || dice.Chance(85)))
             RecommendedDefaults.Fill(stack, new WrittenKeys());
         return stack;
     }

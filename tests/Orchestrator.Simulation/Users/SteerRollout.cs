@@ -1,5 +1,4 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 
@@ -33,9 +32,9 @@ internal sealed class SteerRollout(Service service, RolloutVerb verb) : UserActi
 
     public override Operation? ToOperation(ClusterState state)
     {
-        if (state.Services.GetValueOrDefault(service.Id) is not { } present)
+        if (state.Services.GetValueOrDefault(service.Id) is null)
             return null;
-        var confirms = verb == RolloutVerb.RolloutUndo && RecommendedDefaults.ConfirmsRollback(state, present);
+        var confirms = verb == RolloutVerb.RolloutUndo;
         var steer = new Model.SteerRollout { ServiceId = service.Id, Verb = verb, ConfirmsRollback = confirms };
         return new Operation { SteerRollout = steer };
     }

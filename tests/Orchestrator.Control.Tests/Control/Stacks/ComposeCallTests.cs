@@ -48,19 +48,6 @@ public sealed class ComposeCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_defaults_of_the_file_reach_only_the_chosen_services()
-    {
-        await UpAsync(File());
-
-        await ApplyAsync(new ApplyStackRequest
-        {
-            Spec = new StackSpec(File()) { Defaults = "2027" }, Scope = new ApplyScope { Services = { "web" } },
-        });
-
-        Assert.Equal((FailureAction.Rollback, null), (Web.Spec.Update?.FailureAction, Db.Spec.Update));
-    }
-
-    [Fact]
     public async Task A_service_that_the_file_lacks_stays_unless_orphans_are_removed()
     {
         await UpAsync(File());

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Tests.Control.Users;
@@ -5,7 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Stacks;
 
-/// <summary>Each way into a real server gets the recommended defaults alike.</summary>
+/// <summary>Each way into a real server gets the same defaults.</summary>
 [AfterGate]
 public sealed class DefaultsTests : IAsyncLifetime
 {
@@ -20,28 +22,58 @@ public sealed class DefaultsTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
-    [InlineData("", "", false), InlineData("2027", "", true), InlineData("none", "", false)]
-    [InlineData("", "x-orc-defaults: 2027", true), InlineData("2027", "x-orc-defaults: none", false)]
-    public async Task The_file_wins_over_the_cluster(string setting, string top, bool hasDefaults)
+    [InlineData(null, ""), InlineData("2027", ""), InlineData("none", ""), InlineData(null, "x-orc-defaults: 2027")]
+    public async Task A_file_gets_them_whatever_the_cluster_has_stored(string? setting, string top)
     {
-        await ChooseAsync(setting);
+        if (setting is not null)
+            await StoreAsync(new Operation { UpdateCluster = new UpdateCluster { Defaults = setting } });
 
         await _cluster.Owner.ApplyTextAsync(_cluster.Shop(Route, top));
 
-        Assert.Equal(hasDefaults, Web.Spec.Update?.Order == RolloutOrder.StartFirst);
+        Assert.Equal(RolloutOrder.StartFirst, Web.Spec.Update?.Order);
         Assert.Empty((await ApplyExportAsync()).Changed());
     }
 
     [Fact]
-    public async Task The_plan_shows_them_and_replaces_nothing()
+    public async Task A_stored_stack_gets_them_with_its_next_apply_and_keeps_its_version()
     {
-        await _cluster.Owner.ApplyTextAsync(_cluster.Shop(Route));
-        await ChooseAsync("2027");
+        await StoreWithoutDefaultsAsync("");
 
         var action = (await ApplyExportAsync()).Actions.Single(each => each.Kind == "service");
 
         Assert.Equal((PlannedVerb.Update, 1), (action.Verb, Web.Version));
         Assert.Contains("update_config.order: stop-first -> start-first (default)", action.Fields);
+    }
+
+    [Fact]
+    public async Task The_export_of_a_stack_with_none_has_keys_in_its_place()
+    {
+        await StoreWithoutDefaultsAsync("none");
+        var export = await ExportAsync();
+
+        await ApplyExportAsync();
+
+        Assert.Empty(export.Warnings);
+        Assert.DoesNotContain(DefaultKeys.Key, export.Compose, StringComparison.Ordinal);
+        Assert.Equal((new RolloutPolicy(), 1), (Web.Spec.Update, Web.Version));
+    }
+
+    [Fact]
+    public async Task A_stored_none_blocks_no_scale_no_part_and_no_rollback()
+    {
+        await StoreWithoutDefaultsAsync("none");
+        var stored = _cluster.State.Histories["shop"].Applies[^1].Number;
+        var mail = Model.Specs.Stack("shop", Model.Specs.Service("mail", image: _cluster.Image));
+
+        await _cluster.Owner.AskAsync("Api/ScaleService", "'service':'shop/web','replicas':2");
+        await _cluster.Owner.AskAsync("Api/ApplyStackPart", new ApplyStackPartRequest { Spec = mail });
+        await _cluster.Owner.AskAsync(
+            "Api/ApplyStack", new ApplyStackRequest { Spec = mail, Scope = new ApplyScope { Services = { "mail" } } });
+        Assert.Equal((2, false), (Web.Spec.Replicas, Web.Spec.HasDefaults()));
+        Assert.True(_cluster.State.Services["shop/mail"].Spec.HasDefaults());
+        await _cluster.Owner.AskAsync("Api/RevertStack", new RevertStackRequest { Stack = "shop", Number = stored });
+
+        Assert.Equal("web", Assert.Single(_cluster.State.Stacks["shop"].Spec.Services).Name);
     }
 
     [Theory]
@@ -51,7 +83,6 @@ public sealed class DefaultsTests : IAsyncLifetime
     [InlineData("x-orc-drain: 0s", " x-orc-drain: 0s")]
     public async Task An_export_keeps_written_keys_and_defaults_apart(string keys, string line)
     {
-        await ChooseAsync("2027");
         await _cluster.Owner.ApplyTextAsync(_cluster.Shop($"{Route}, {keys}"));
         var (before, export) = (Web.Spec, await ExportAsync());
 
@@ -65,7 +96,6 @@ public sealed class DefaultsTests : IAsyncLifetime
     [Fact]
     public async Task A_sent_spec_a_part_and_a_preview_get_them()
     {
-        await ChooseAsync("2027");
         ServiceSpec Plain(string name) => Model.Specs.Service(name, image: _cluster.Image);
 
         await _cluster.Owner.AskAsync(
@@ -82,7 +112,6 @@ public sealed class DefaultsTests : IAsyncLifetime
     [Fact]
     public async Task A_resolved_spec_that_is_sent_again_writes_no_key()
     {
-        await ChooseAsync("2027");
         await _cluster.Owner.ApplyTextAsync(_cluster.Shop(Route));
         var before = Web.Spec;
 
@@ -92,16 +121,37 @@ public sealed class DefaultsTests : IAsyncLifetime
         Assert.Equal(before, Web.Spec);
     }
 
-    [Fact]
-    public async Task An_unknown_set_is_refused()
+    [Theory, InlineData("none", "`order: stop-first` and `failure_action: pause`"), InlineData("2026", "expected 2027")]
+    public async Task Another_set_is_refused_on_each_way(string set, string advice)
     {
-        var refusal = await Record.ExceptionAsync(() => ChooseAsync("2026"));
+        var spec = Model.Specs.Stack("shop", Model.Specs.Service("web", image: _cluster.Image));
+        spec.Defaults = set;
+        (string Method, IMessage Request)[] ways =
+        [
+            ("Api/UpdateCluster", new UpdateClusterRequest { Update = new UpdateCluster { Defaults = set } }),
+            ("Api/ApplyCompose", _cluster.Shop(Route, $"x-orc-defaults: {set}")),
+            ("Api/PlanStack", new PlanStackRequest { Spec = spec }),
+            ("Api/ApplyStack", new ApplyStackRequest { Spec = spec }),
+            ("Api/ApplyStackPart", new ApplyStackPartRequest { Spec = spec }),
+        ];
 
-        Assert.Contains("it must be 2027 or none", refusal?.Message, StringComparison.Ordinal);
+        foreach (var (method, request) in ways)
+            Assert.Contains(
+                advice, await _cluster.Owner.RefusedAsync(method, request, StatusCode.InvalidArgument),
+                StringComparison.Ordinal);
     }
 
-    private async Task ChooseAsync(string set) =>
-        await _cluster.Owner.AskAsync("Api/UpdateCluster", $"'update':{{'defaults':'{set}'}}");
+    // Release 0.7.0 has stored such stacks.
+    private async Task StoreWithoutDefaultsAsync(string set)
+    {
+        await _cluster.Owner.ApplyTextAsync(_cluster.Shop(Route));
+        var stack = _cluster.State.Stacks["shop"];
+        var spec = new StackSpec(stack.Spec.WithoutDefaults()) { Defaults = set };
+        await StoreAsync(new Operation { PutStack = new PutStack { Spec = spec, ExpectedRevision = stack.Revision } });
+    }
+
+    private async Task StoreAsync(Operation operation) => Assert.Null((await _cluster.Group.Servers[0].Store
+        .ProposeAsync(new Change { Operations = { operation } }, ServerGroup.Deadline)).Refusal);
 
     private Task<ExportStackResponse> ExportAsync() =>
         _cluster.Owner.CallAsync<ExportStackResponse>("Api/ExportStack", new ExportStackRequest { Stack = "shop" });

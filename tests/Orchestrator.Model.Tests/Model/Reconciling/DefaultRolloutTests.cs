@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;
 
-/// <summary>The recommended defaults never do worse than the classic ones.</summary>
+/// <summary>The defaults never do worse than stop-first and a pause.</summary>
 public sealed class DefaultRolloutTests
 {
     [Fact]
@@ -25,7 +25,7 @@ public sealed class DefaultRolloutTests
     }
 
     [Fact]
-    public void Choosing_them_and_taking_them_back_replaces_no_replica()
+    public void Getting_them_and_returning_to_an_apply_without_them_replaces_no_replica()
     {
         var story = new UpdateStory(Web("one"), Database());
         var before = story.Cluster.State.Replicas.Keys.ToList();
@@ -85,6 +85,27 @@ public sealed class DefaultRolloutTests
         Assert.Equal(image, story.Web.Spec.Container.Image);
     }
 
+    [Theory, InlineData(false, "stuck"), InlineData(true, "one")]
+    public void Only_the_written_key_stops_a_replica_that_may_be_converting_its_data(bool isWritten, string image)
+    {
+        ServiceSpec[] Release(string name) => Resolve(Web(name).Mount("data").With(
+            spec => spec.Update = isWritten ? new RolloutPolicy { FailureAction = FailureAction.Rollback } : null));
+        var story = new UpdateStory(Release("one"));
+        story.Apply(Release("stuck"));
+        var next = Assert.Single(story.Cluster.Live("web"));
+        var observed = new Observed { State = ReplicaState.Running, Health = Health.Starting, StartedMs = 1 };
+        story.Cluster.Do(new Operation
+        {
+            SetObserved = new SetObserved { ReplicaId = next.Id, NodeId = next.NodeId, Observed = observed },
+        });
+
+        story.Cluster.Skip(UpdateStory.HourMs);
+        story.Cluster.Settle(2000);
+
+        Assert.Equal(image, Assert.Single(story.Cluster.Live("web")).Spec.Container.Image);
+        Assert.Equal(!isWritten, story.Web.IsPausedByFailure());
+    }
+
     [Fact]
     public void An_undo_confirms_the_automatic_rollback_and_the_next_one_goes_further()
     {
@@ -97,12 +118,12 @@ public sealed class DefaultRolloutTests
     }
 
     [Fact]
-    public void Without_them_an_undo_goes_back_from_an_automatic_rollback()
+    public void A_stored_undo_without_the_confirmation_goes_back_from_an_automatic_rollback()
     {
         var story = FailThirdRelease(all =>
             [all[0].With(spec => spec.Update = new RolloutPolicy { FailureAction = FailureAction.Rollback })]);
 
-        Undo(story);
+        story.Undo();
 
         Assert.Equal("one", story.Web.Spec.Container.Image);
     }
@@ -197,7 +218,7 @@ public sealed class DefaultRolloutTests
     private static void Undo(UpdateStory story)
     {
         var undo = new SteerRollout { ServiceId = story.Web.Id, Verb = RolloutVerb.RolloutUndo };
-        undo.ConfirmsRollback = RecommendedDefaults.ConfirmsRollback(story.Cluster.State, story.Web);
+        undo.ConfirmsRollback = true;
         story.Cluster.Do(new Operation { SteerRollout = undo });
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -6,7 +7,6 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Stacks;
 
-/// <summary>A released set never changes, so these cases must keep their results.</summary>
 public sealed class RecommendedDefaultTests
 {
     private const string Rollback = "update_config.failure_action";
@@ -57,6 +57,27 @@ public sealed class RecommendedDefaultTests
         Assert.Equal(written, stack.WithoutDefaults());
         Assert.False(SpecDifference.ReplacesReplicas(written.Services[0], stack.Services[0]));
         Assert.False(SpecDifference.ReplacesReplicas(stack.Services[0], written.Services[0]));
+    }
+
+    [Fact]
+    public void The_value_none_is_refused_with_its_place_and_with_keys_that_replace_it()
+    {
+        const string Web = "image: app, ports: ['80:80']";
+        const string Db = "image: db, volumes: ['data:/d']";
+        const string Policy = "deploy: {update_config: {order: stop-first, failure_action: pause}}";
+        static ComposeResult Load(string web, string db, string top = "") => ComposeFiles.Of(
+            ("compose.yaml", $"services: {{web: {{{web}}}, db: {{{db}}}}}\nvolumes: {{data: }}\n{top}")).Load();
+        var (before, advised) = (Load(Web, Db), Load($"{Web}, {Policy}", $"{Db}, {Policy}"));
+
+        var error = Assert.Single(Load(Web, Db, "x-orc-defaults: none").Errors);
+        RecommendedDefaults.Fill(advised.Spec!, advised.Facts.WrittenKeys);
+
+        Assert.Equal(("compose.yaml", 3, "x-orc-defaults"), (error.File, error.Line, error.Field));
+        Assert.Contains("`order: stop-first` and `failure_action: pause`", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(advised.Spec!.Services, service => service.HasDefaults());
+        Assert.DoesNotContain(
+            before.Spec!.Services.Zip(advised.Spec.Services),
+            pair => SpecDifference.ReplacesReplicas(pair.First, pair.Second));
     }
 
     [Fact]
