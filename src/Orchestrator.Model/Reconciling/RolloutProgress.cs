@@ -4,6 +4,7 @@ using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -317,7 +318,11 @@ internal sealed class RolloutProgress
     private bool AreTooMany(IReadOnlyCollection<SlotView> troubled) =>
         _policy.FailureAction != FailureAction.Continue && (long)troubled.Count * Millionths > (long)_policy.MaxFailurePpm * _slots;
 
-    private string Reason(IReadOnlyCollection<SlotView> troubled)
+    private string Reason(IReadOnlyCollection<SlotView> troubled) =>
+        OverlapAdvice.Suits(_service, _round.State.ReplicasOf(_service.Id).All)
+            ? OverlapAdvice.AddTo(DescribeFailure(troubled), _service) : DescribeFailure(troubled);
+
+    private string DescribeFailure(IReadOnlyCollection<SlotView> troubled)
     {
         if (troubled.Count == 0)
             return $"no replica became ready within {Amount.Seconds(Deadline)}"

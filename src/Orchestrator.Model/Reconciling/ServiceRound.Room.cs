@@ -9,6 +9,11 @@ internal sealed partial class ServiceRound
 {
     private bool OrderGivesWay => service.PolicyOfRollout().IsDefault(DefaultKeys.Order);
 
+    // An author learns of stop-first from a failed update, so the version before that one still lacks the key.
+    private bool ReturnsFromStopFirst => OrderGivesWay && service.IsUnderWay()
+        && service.History is [.., { Spec.Update: { Order: RolloutOrder.StopFirst, IsUnwritten: false } } left]
+        && (service.IsRollback() || left.WasUndone());
+
     // The default share is meant for replicas that keep serving, so it does not count for those that stop first.
     private int StopsAtOnce => service.PolicyOfRollout().IsDefault(DefaultKeys.Parallelism) ? 1 : _rollout.Parallelism;
 

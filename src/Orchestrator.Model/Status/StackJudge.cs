@@ -35,8 +35,23 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         var services = ServiceProgress.Of(_latest, new WaitSoFar(now - _began, _failures.Counts), change);
         BeginAgainAfterJobs(services, now);
         var verdict = Judge(services, now);
+        if (verdict.State == VerdictState.Failed)
+            return Advise(verdict with { Services = services, Notes = notes }, _latest);
         var isUp = verdict.State == VerdictState.Up || verdict.IsPlanned;
         return verdict with { Services = isUp ? [.. services.Select(EndGuess)] : services, Notes = notes };
+    }
+
+    // The message of a rollback has this advice, too, but a wait can also fail without a rollback.
+    private static Verdict Advise(Verdict failed, WatchStackResponse latest)
+    {
+        var services = latest.Services.Select(each => each.Service).Where(s => OverlapAdvice.Suits(s, latest.Replicas));
+        ServiceProgress Explain(ServiceProgress progress) =>
+            failed.Causes.Contains(progress) && services.FirstOrDefault(s => s.Name == progress.Name) is { } service
+                ? progress with { Detail = OverlapAdvice.AddTo(progress.Detail, service) } : progress;
+        return failed with
+        {
+            Causes = [.. failed.Causes.Select(Explain)], Services = [.. failed.Services.Select(Explain)],
+        };
     }
 
     private static ServiceProgress EndGuess(ServiceProgress service) => !service.AwaitsGuess ? service : service with
