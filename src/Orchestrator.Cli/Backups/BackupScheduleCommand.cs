@@ -46,9 +46,8 @@ internal static class BackupScheduleCommand
         if (before.Plan is null)
             return false;
         var record = await RunAsync(session, new ScheduleBackupsRequest { Now = true }, cancellation);
-        if (record.Done?.AtMs == before.Done?.AtMs || record.Failed is not null)
-            throw new RefusedException(record.Failed is { } failed ? $"the backup has failed: {failed.Error}"
-                : "the cluster runs an earlier release, which cannot run its schedule now; name a file instead");
+        if (record.Failed is { } failed)
+            throw new RefusedException($"the backup has failed: {failed.Error}");
         return true;
     }
 
@@ -56,9 +55,6 @@ internal static class BackupScheduleCommand
         Session session, ScheduleBackupsRequest request, CancellationToken cancellation)
     {
         var record = await session.Api.ScheduleBackupsAsync(request, cancellationToken: cancellation);
-        if (request.Plan is { Everything: true } && record.Plan is not { Everything: true })
-            throw new RefusedException(
-                "the cluster runs an earlier release, so it saves no volumes or images; upgrade it, and try again");
         session.Show(() => JsonOutput.Of(record), () => WithScope(Describe(record), record.Plan));
         session.Warn(record.Warnings);
         if (record.Plan is not { Everything: true })

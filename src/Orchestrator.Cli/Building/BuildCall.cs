@@ -37,15 +37,8 @@ internal sealed class BuildCall : IDisposable
     public static async Task<BuiltImage> RunAsync(
         Session session, BuildJob job, BuildView view, CancellationToken cancellation)
     {
-        try
-        {
-            using var call = new BuildCall(session, job, view);
-            return await call.RunAsync(cancellation);
-        }
-        catch (RpcException old) when (job.Listed.Count > 0 && NeedsAllFiles(old))
-        {
-            return await RunAsync(session, await Task.Run(job.ReadAll).WaitAsync(cancellation), view, cancellation);
-        }
+        using var call = new BuildCall(session, job, view);
+        return await call.RunAsync(cancellation);
     }
 
     public void Dispose()
@@ -70,8 +63,7 @@ internal sealed class BuildCall : IDisposable
             return await ReceiveAsync(call.ResponseStream, end);
         }
         catch (Exception failed) when (
-            failed is RpcException or OperationCanceledException && !cancellation.IsCancellationRequested
-            && !NeedsAllFiles(failed))
+            failed is RpcException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             _inputs.Writer.TryComplete();
             await end.CancelAsync();
@@ -116,11 +108,6 @@ internal sealed class BuildCall : IDisposable
         }
         throw new RefusedException("the agent ended the build without a result");
     }
-
-    // Agents of earlier releases refuse the message which says that the caller lists files only on request.
-    private static bool NeedsAllFiles(Exception failed) =>
-        failed is RpcException { StatusCode: StatusCode.InvalidArgument } refused
-        && refused.Status.Detail.StartsWith("only the first message", StringComparison.Ordinal);
 
     private void Send(IEnumerable<BuildInput> inputs) => _inputs.Writer.TryWrite(inputs);
 

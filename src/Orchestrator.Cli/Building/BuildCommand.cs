@@ -91,7 +91,9 @@ internal static class BuildCommand
     {
         using var build = await PreparedBuild.ReadAsync(session, request, cancellation);
         await connecting;
-        await IsolationSupport.CheckBuilderAsync(session, request.Options.Isolation, cancellation);
+        // The servers check the node to which they pass a build.
+        if (!session.IsRelayed)
+            await IsolationOffer.CheckAsync(session, request.Options.Isolation, cancellation);
         session.Warn(build.UnusedArguments.Select(a => $"no ARG declares the build argument {a}"));
         build.Job.Options.Quiet = progress == "quiet";
         async Task<BuiltImage> AttemptAsync(bool isRepeated)

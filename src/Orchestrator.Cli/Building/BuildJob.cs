@@ -12,9 +12,4 @@ internal sealed record BuildJob(
 {
     /// <summary>The contexts that are read on request, and are not among <see cref="Contexts"/>.</summary>
     public IReadOnlyDictionary<string, ListedContext> Listed { get; init; } = new Dictionary<string, ListedContext>();
-
-    /// <summary>Returns the job with all files of all contexts, for an agent of an earlier release.</summary>
-    public BuildJob ReadAll() => new(
-        Dockerfile, Options,
-        Contexts.Concat(Listed.Select(c => KeyValuePair.Create(c.Key, c.Value.List([""])))).ToDictionary(), SshSockets);
 }

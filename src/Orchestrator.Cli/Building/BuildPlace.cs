@@ -90,7 +90,7 @@ internal sealed record BuildPlace(string? Node, string Progress)
             return await new Builders.BuildersClient(session.Servers)
                 .ChooseAsync(request, cancellationToken: patience.Token);
         }
-        catch (RpcException old) when (old.StatusCode == StatusCode.FailedPrecondition || Session.IsUnknownMethod(old))
+        catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
         {
             return new ChooseBuilderResponse();
         }
@@ -113,10 +113,6 @@ internal sealed record BuildPlace(string? Node, string Progress)
         catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
         {
             throw new RefusedException(e.Status.Detail);
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            throw new RefusedException("the servers are of an earlier release, which builds only on workers");
         }
     }
 }

@@ -77,9 +77,6 @@ internal sealed class BuildRoute(Session session, IReadOnlyList<BuildSite> sites
 
     private static IndexMember MemberOf(BuildSite site, BuiltImage built)
     {
-        if (built.ManifestSize == 0)
-            throw new RefusedException(
-                $"the agent of {site} is too old to build for several platforms; `orc upgrade` replaces it");
         var made = BuildSites.Shorten($"{built.Image.Os}/{built.Image.Architecture}");
         if (made != BuildSites.Shorten(site.Platform))
             throw new RefusedException(

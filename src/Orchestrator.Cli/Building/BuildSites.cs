@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Building;
 /// <summary>The machines on which one command builds. Each platform has one machine for all images, because a build can
 /// use the image of another one.</summary>
 /// <param name="Usual">The machine for images that ask for no platform.</param>
-/// <param name="Cluster">The answer of the servers; empty if they were not asked, or are of an earlier release.</param>
+/// <param name="Cluster">The answer of the servers; empty if they were not asked.</param>
 internal sealed record BuildSites(BuildSite Usual, ChooseBuilderResponse Cluster)
 {
     /// <summary>True if the user has named the machine, and all images are for one platform.</summary>
@@ -62,5 +62,5 @@ internal sealed record BuildSites(BuildSite Usual, ChooseBuilderResponse Cluster
 
     private string Lack(string platform) => $"no node can build for {platform}: " + (BuilderOf(platform)?.Obstacle
         ?? (Cluster.Builders.Count > 0 ? "the cluster has no worker of this platform; add one with `orc node add`"
-            : "no cluster of this release with such a worker answers; choose one with `orc context use`"));
+            : "no cluster with such a worker answers; choose one with `orc context use`"));
 }

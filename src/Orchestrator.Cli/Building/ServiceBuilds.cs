@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
@@ -36,27 +35,19 @@ internal static class ServiceBuilds
                 WarnOfSkipped(session, build, missing);
                 continue;
             }
-            try
-            {
-                var route = routes.Find(build);
-                var policy = build.PullPolicy.Length > 0 ? build.PullPolicy : choice.UsualPolicy;
-                if (!isForced && !await IsNeededAsync(session, route, build.Image, policy, cancellation))
-                    continue;
-                var options = new BuildOptions { Untrusted = place.IsUntrusted };
-                var built = await RunAsync(route, build, result.Builds, options, cancellation);
-                result.Spec!.Services.First(s => s.Name == build.Service).Container.ImageDigest = built.Digest;
-                digests.Add(built.Digest);
-            }
-            catch (RpcException old) when (old.StatusCode == StatusCode.Unimplemented && !isForced && build.IsNamed)
-            {
-                WarnOfSkipped(session, build, "the agent of this machine is of an earlier release, which cannot build");
-            }
+            var route = routes.Find(build);
+            var policy = build.PullPolicy.Length > 0 ? build.PullPolicy : choice.UsualPolicy;
+            if (!isForced && !await IsNeededAsync(session, route, build.Image, policy, cancellation))
+                continue;
+            var options = new BuildOptions { Untrusted = place.IsUntrusted };
+            var built = await RunAsync(route, build, result.Builds, options, cancellation);
+            result.Spec!.Services.First(s => s.Name == build.Service).Container.ImageDigest = built.Digest;
+            digests.Add(built.Digest);
         }
         return digests;
     }
 
-    // If no machine can build, images with a name are skipped. Earlier releases never built images, and such files
-    // must still work.
+    // If no machine can build, images with a name are skipped. A registry may have them.
     private static async Task<(ServiceRoutes? Routes, string? Obstacle)> ChooseAsync(
         Session session, ComposeResult file, bool isForced, BuildPlace place, CancellationToken cancellation)
     {

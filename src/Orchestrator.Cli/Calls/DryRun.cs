@@ -4,7 +4,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Calls;
 
-/// <summary>Collects what a command would do. Its calls are methods of their own, which an earlier release refuses.
+/// <summary>Collects what a command would do. Its calls are methods of their own, so that none can act by mistake.
 /// </summary>
 internal sealed class DryRun(Session session, CancellationToken stop)
 {

@@ -130,11 +130,6 @@ internal sealed class Session(
     /// <summary>True if these calls go to the servers.</summary>
     public bool IsRelayed { get; private set; }
 
-    /// <summary>Returns whether a call failed because the other side is of an earlier release.</summary>
-    public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented
-        || (e.StatusCode == StatusCode.PermissionDenied
-            && e.Status.Detail.StartsWith("unknown call ", StringComparison.Ordinal));
-
     /// <summary>Creates an id for a request. It lets the server recognise a request that is sent again.</summary>
     public static string NewRequestId() => Guid.NewGuid().ToString("N");
 

@@ -100,7 +100,7 @@ internal sealed class Shell(
         {
             return Say($"no server could be reached: {CallFailures.Describe(e)}", ExitCode.Unreachable);
         }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
+        catch (RpcException e) when (CallFailures.IsUnknownMethod(e))
         {
             return Say(
                 "this command needs a newer release on the other side; upgrade the servers and the agent of this "

@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using Grpc.Core;
-using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
@@ -95,13 +94,6 @@ internal sealed class RunReport(GitSources.GitSourcesClient api, CheckoutStack c
     private void Send(CheckRunRequest request)
     {
         request.Stack = checkout.Preview is { } preview ? PreviewNames.StackOf(stack, preview.Name) : stack;
-        try
-        {
-            api.CheckRun(request);
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            // Servers of the release before this one keep no findings.
-        }
+        api.CheckRun(request);
     }
 }

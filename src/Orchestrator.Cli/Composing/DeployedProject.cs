@@ -65,8 +65,6 @@ internal sealed record DeployedProject(
     public async Task StopAsync(Session session, IReadOnlyCollection<string> names, bool isDown, CancellationToken stop)
     {
         var groups = ServiceLinks.OrderStops(Find(names).Select(service => service.Spec));
-        if (groups.Count > 0)
-            await ServiceChoice.CheckServersAsync(session, stop);
         foreach (var group in groups)
         {
             var isRest = names.Count == 0 && group == groups[^1];

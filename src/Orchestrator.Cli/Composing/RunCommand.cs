@@ -46,7 +46,6 @@ internal sealed class RunCommand
         ServiceChoice.Check(files, [name]);
         var (container, streams) = (_settings.Read(parse, files.Spec!), ReadStreams(session, parse));
         (container.Tty, container.StdinOpen) = (streams?.Tty == true, streams?.Interactive == true);
-        await ServiceChoice.CheckServersAsync(session, stop);
         var project = await DeployedProject.ReadAsync(session, files.Spec!.Name, stop);
         var needs = new RunDependencies(project, files.Spec, name, withDependencies: !parse.GetValue(_alone));
         var built = await _images.PrepareAsync(progress, parse, files, [name, .. needs.Missing], stop);

@@ -62,7 +62,6 @@ internal static class SwitchCommands
     /// <returns>The revision of the change.</returns>
     public static async Task<ulong> StartAsync(Session session, List<Service> services, CancellationToken stop)
     {
-        await ServiceChoice.CheckServersAsync(session, stop);
         var request = new SwitchStackRequest
         {
             Name = services[0].Stack, Services = { services.Select(service => service.Name) },

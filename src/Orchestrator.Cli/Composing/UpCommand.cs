@@ -72,7 +72,6 @@ internal sealed class UpCommand
         var progress = session.ForProgress(redraws: !isAttached);
         var files = ReadFiles(session, parse);
         var chosen = _services.Read(parse, files);
-        await ServiceChoice.CheckServersAsync(session, stop);
         var before = await DeployedProject.ReadAsync(session, files.Spec!.Name, stop);
         var scope = ReadScope(parse, chosen, before, onlyCreates);
         var apply = new ProjectApply(progress, parse, _consent, files);

@@ -60,8 +60,6 @@ internal sealed class ClusterRun(IProjectView? project)
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
         try
         {
-            if (local.Container.Isolation != Isolation.None)
-                await IsolationSupport.CheckServersAsync(session, "--isolation", cancellation);
             if (service is not null && project is not null)
                 await project.NoteOldRunAsync(session, service, cancellation);
             return await StartAsync(session, request, detached, cancellation);

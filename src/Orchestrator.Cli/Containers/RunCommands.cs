@@ -128,7 +128,7 @@ internal static class RunCommands
                 throw new RefusedException($"--cidfile: {taken} exists; remove it, or name another file", ExitCode.NotMade);
             var spec = options.Read(parse, words);
             spec.StdinOnce = stays;
-            await IsolationSupport.CheckAgentAsync(session, spec.Container.Isolation, cancellation);
+            await IsolationOffer.CheckAsync(session, spec.Container.Isolation, cancellation);
             var image = await LocalImageFlow.EnsureAsync(session, words[0], parse.GetValue(options.Pull) ?? "missing", options.Quiet(parse), cancellation);
             if (parse.GetValue(options.PublishAll))
                 PublishAll(spec, image, options.Exposed(parse));

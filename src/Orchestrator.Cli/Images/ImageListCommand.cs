@@ -47,14 +47,9 @@ internal static class ImageListCommand
         });
     }
 
-    /// <exception cref="RefusedException">The agent would ignore the filters.</exception>
     public static async Task<IReadOnlyList<LocalImage>> ListAsync(
-        Session session, IReadOnlyList<string> filters, CancellationToken cancellation)
-    {
-        var found = await session.Images.ListAsync(new() { Filters = { filters } }, cancellationToken: cancellation);
-        return found.KnowsFilters || filters.Count == 0 ? found.Images
-            : throw new RefusedException("the agent of this machine is too old for --filter; upgrade it");
-    }
+        Session session, IReadOnlyList<string> filters, CancellationToken cancellation) =>
+        (await session.Images.ListAsync(new() { Filters = { filters } }, cancellationToken: cancellation)).Images;
 
     private static async Task<IReadOnlyList<LocalImage>> ListAsync(
         Session session, string? name, string[] filters, CancellationToken cancellation)

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Cli.Options;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Operating;
@@ -15,15 +14,7 @@ internal static class DrainForecast
         Session session, ForecastDrainRequest drain, IEnumerable<string> accepted, CancellationToken stop)
     {
         var request = new ForecastDrainRequest(drain) { Checks = true, Accept = { accepted } };
-        Forecast forecast;
-        try
-        {
-            forecast = await session.Api.ForecastDrainAsync(request, cancellationToken: stop);
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            throw DryRunOption.RefuseEarlierRelease();
-        }
+        var forecast = await session.Api.ForecastDrainAsync(request, cancellationToken: stop);
         ForecastView.Show(session, forecast, "After a drain of");
         session.Warn(forecast.Warnings);
         foreach (var refusal in forecast.Refusals)
@@ -32,8 +23,8 @@ internal static class DrainForecast
         return forecast.Refusals.Count > 0 ? ExitCode.Failed : ExitCode.Done;
     }
 
-    /// <summary>Names what the drain will stop. Returns null if the servers cannot tell, as in an earlier release. The
-    /// drain goes on then, and reports its own errors.</summary>
+    /// <summary>Names what the drain will stop. Returns null if the servers cannot tell. The drain goes on then,
+    /// and reports its own errors.</summary>
     public static async Task<Forecast?> TryWarnAsync(
         Session session, ForecastDrainRequest drain, CancellationToken stop)
     {

@@ -35,10 +35,6 @@ internal static class DryRunOption
         return dryRun;
     }
 
-    public static RefusedException RefuseEarlierRelease() => new RefusedException(
-        "--dry-run needs release 0.7.0 or later on the servers and agents, so nothing was changed; "
-        + "`orc cluster info` and `orc node ls` show their versions");
-
     /// <summary>Lists the steps for each name, and ends at the first refusal, as the real command does.</summary>
     public static Func<DryRun, ParseResult, Task> ForEach(
         Argument<string[]> names, Func<DryRun, ParseResult, string, Task> list) => async (dryRun, parse) =>
@@ -55,10 +51,6 @@ internal static class DryRunOption
         {
             await list(dryRun, parse);
             return dryRun.Show();
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            throw RefuseEarlierRelease();
         }
         catch (Exception e) when (e is RpcException or RefusedException && dryRun.Result.Steps.Count > 0)
         {

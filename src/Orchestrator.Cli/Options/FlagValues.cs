@@ -37,18 +37,10 @@ internal static class FlagValues
         return [.. target!.Select((t, i) => Port(t, published?[i] ?? 0, protocol, address))];
     }
 
-    // Creates a port for the request to the agent. An SCTP port gets a negative number, so that an agent of an earlier
-    // release refuses it. Such an agent does not know SCTP, and would publish a random TCP port instead.
-    private static PortSpec Port(int target, int published, Protocol protocol, string address)
+    private static PortSpec Port(int target, int published, Protocol protocol, string address) => new PortSpec
     {
-        var port = new PortSpec
-        {
-            Target = target, Published = published, Protocol = protocol, HostIp = address, Mode = PortMode.Host,
-        };
-        if (protocol == Protocol.Sctp)
-            port.PublishedTcpUdp = -1;
-        return port;
-    }
+        Target = target, Published = published, Protocol = protocol, HostIp = address, Mode = PortMode.Host,
+    };
 
     /// <summary>Parses a volume such as "NAME:/path[:ro]", "/host:/path[:options]" or "/path".</summary>
     public static MountSpec Volume(string text)

@@ -40,7 +40,7 @@ internal static class JsonOutput
     private static string Format(IMessage message) => PrivatePaths.AsWrittenInJson(s_formatter.Format(message));
 
     // Messages have two fields for a published port, of which the second is for SCTP (see PortSpec.cs). Users get only
-    // one field, because the second exists only for compatibility with earlier releases.
+    // one field, because the second is only a detail of the stored format.
     private static void MergePublished(JsonNode? node)
     {
         if (node is JsonArray items)

@@ -11,9 +11,6 @@ namespace Orchestrator.Cli.ProjectFiles;
 /// <summary>Sends a large archive of project files to the servers.</summary>
 internal static class ArchiveUpload
 {
-    // Servers of earlier releases send their headers only at the end of the call.
-    private static readonly TimeSpan s_forHeaders = TimeSpan.FromSeconds(10);
-
     /// <param name="isRepeated">True if the leader may have a beginning of the archive.</param>
     public static async Task<UploadFilesResponse> SendAsync(
         Session session, string stack, string path, byte[] archive, bool isRepeated, CancellationToken cancellation)
@@ -37,14 +34,7 @@ internal static class ArchiveUpload
 
     private static async Task<int> ReadKeptAsync(Task<Metadata> headers, CancellationToken cancellation)
     {
-        try
-        {
-            var said = (await headers.WaitAsync(s_forHeaders, cancellation)).GetValue(FileLimits.KeptHeader);
-            return int.TryParse(said, NumberStyles.None, CultureInfo.InvariantCulture, out var kept) ? kept : 0;
-        }
-        catch (TimeoutException)
-        {
-            return 0;
-        }
+        var said = (await headers.WaitAsync(cancellation)).GetValue(FileLimits.KeptHeader);
+        return int.TryParse(said, NumberStyles.None, CultureInfo.InvariantCulture, out var kept) ? kept : 0;
     }
 }

@@ -34,7 +34,6 @@ internal sealed class OfferedProject
     public async Task<ApplyStackResponse> ApplyAsync(
         Session session, ApplyStackRequest request, CancellationToken cancellation)
     {
-        await IsolationSupport.CheckServersAsync(session, request.Spec, cancellation);
         request.Files = Offer;
         return await SendAsync(
             session, () => session.Api.ApplyStackAsync(request, cancellationToken: cancellation),
@@ -67,11 +66,6 @@ internal sealed class OfferedProject
         if (missed.Any())
             throw new RefusedException(string.Join('\n', missed.Select(Text.OneLine)));
     }
-
-    /// <summary>Returns a warning for each path if the servers are of a release that takes no files.</summary>
-    public IEnumerable<string> WarningsFor(ProjectAnswer? answer) => answer is not null ? []
-        : Offer.Paths.Select(path =>
-        $"{path.Place}: uses the path {path.Path} of the node, because the servers are too old to take its files");
 
     private async Task<T> SendAsync<T>(
         Session session, Func<AsyncUnaryCall<T>> call, Func<T, ProjectAnswer?> filesOf, CancellationToken cancellation)

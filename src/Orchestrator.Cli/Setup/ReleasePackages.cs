@@ -60,14 +60,13 @@ internal sealed class ReleasePackages(ReleaseSettings settings, string? named, s
         }
     }
 
-    // Each release of orc remembers files under its own version. Release 0.3.0 has no directories for architectures.
+    // Each release of orc remembers files under its own version.
     private List<PackageDirectory> PlacesFor(string architecture) => named is not null
         ? [new PackageDirectory(Path.GetFullPath(named))]
         : [.. new[]
         {
             Beside, settings.Installed, new PackageDirectory(Path.Combine(Remembered, Release.Version, architecture)),
             new PackageDirectory(Path.Combine(Remembered, version, architecture)),
-            new PackageDirectory(Path.Combine(Remembered, version)),
         }.OfType<PackageDirectory>()];
 
     private PackageSet? FindOtherRelease(PackageDirectory place, string architecture, IEnumerable<PackageKind> kinds)

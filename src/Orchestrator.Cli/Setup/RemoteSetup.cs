@@ -110,8 +110,8 @@ internal sealed class RemoteSetup(Session session, string destination)
             return "the machine runs no systemd; install and start orcd by hand";
         if (!(facts.ContainsKey("root") || facts.ContainsKey("sudo")) || !facts.ContainsKey("user"))
             return "this user is not root, and the machine has no sudo; log in as root";
-        return facts.GetValueOrDefault("orcd") is { } version && version.Split('.') is ["0", "1" or "2", ..]
-            ? $"the machine has the release {version}, which this command cannot set up; upgrade its packages first"
+        return facts.GetValueOrDefault("orcd")?.Split('+')[0] is var version && ReleaseWindow.IsTooOld(version)
+            ? $"the machine has the release {version}; install {ReleaseWindow.Oldest} or {ReleaseWindow.Own} there"
             : null;
     }
 

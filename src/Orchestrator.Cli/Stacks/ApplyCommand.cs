@@ -42,8 +42,8 @@ internal static class ApplyCommand
             bool? builds = parse.GetValue(noBuild) || parse.GetValue(build) ? !parse.GetValue(noBuild) : null;
             var files = PreviewFlags.Convert(
                 session, compose.Read(session, parse, preview, services.Named(parse)), preview, builds);
-            var scope = await services.ReadScopeAsync(session, parse, files, cancellation);
-            var revision = ReadRevision(session, files.Spec!.Name, parse.GetValue(expected));
+            var scope = services.ReadScope(parse, files);
+            var revision = ReadRevision(parse.GetValue(expected));
             var place = new BuildPlace(parse.GetValue(node), parse.GetValue(progress)!)
             {
                 IsUntrusted = preview?.Untrusted == true,
@@ -68,15 +68,9 @@ internal static class ApplyCommand
         });
     }
 
-    private static ulong? ReadRevision(Session session, string stack, long? revision)
-    {
-        if (revision < 0)
-            throw new RefusedException("--expect-revision: expected 0, or a revision of the stack", ExitCode.Usage);
-        // Servers that cannot export would ignore the revision.
-        if (revision is not null)
-            ExportCommand.Fetch(session, stack);
-        return (ulong?)revision;
-    }
+    private static ulong? ReadRevision(long? revision) => revision < 0
+        ? throw new RefusedException("--expect-revision: expected 0, or a revision of the stack", ExitCode.Usage)
+        : (ulong?)revision;
 
     /// <summary>Prints what an apply has changed, and returns the change to wait for.</summary>
     public static AppliedChange Print(Session session, string stack, ApplyStackResponse answer)

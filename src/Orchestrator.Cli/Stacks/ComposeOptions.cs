@@ -1,7 +1,6 @@
 using System.Collections;
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.ProjectFiles;
@@ -71,9 +70,6 @@ internal sealed class ComposeOptions
             result = MoveHome(session, result);
         session.CheckSource?.Invoke(result);
         session.Warn(result.Warnings);
-        // Servers that cannot export would look up all tags again, and drop the files of the project.
-        if (AsksCluster && result is { KeepsStored: true, Spec: { } kept })
-            ExportCommand.Fetch(session, kept.Name);
         return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
     }
 
@@ -140,17 +136,8 @@ internal sealed class ComposeOptions
         return moved;
     }
 
-    private static StackHome FetchHome(Session session, string stack)
-    {
-        try
-        {
-            return session.Api.GetStackHome(new GetStackHomeRequest { Stack = stack });
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            return new StackHome();
-        }
-    }
+    private static StackHome FetchHome(Session session, string stack) =>
+        session.Api.GetStackHome(new GetStackHomeRequest { Stack = stack });
 
     private ComposeResult LoadNamed(
         Session session, ParseResult? parse, Func<string> traefikLabels, PreviewOptions? preview,

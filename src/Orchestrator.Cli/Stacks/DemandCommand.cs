@@ -44,9 +44,6 @@ internal sealed class DemandCommand
     {
         var demands = ReadDemands(parse);
         var request = new UpdatePolicyRequest { Stack = ReadStack(parse, demands), Demands = demands };
-        await IsolationSupport.CheckServersAsync(session, "orc stack demand", stop);
-        if (StackDemands.NeedsFifthLevel(request))
-            await IsolationSupport.CheckLevelAsync(session, FormatLevel.Fifth, StackDemands.CommonFeature, stop);
         request.Asks = _consent.Asks(session, parse);
         var isDry = parse.GetValue(_dryRun);
         var status = isDry ? await session.Api.PlanDemandAsync(request, cancellationToken: stop)
@@ -59,8 +56,7 @@ internal sealed class DemandCommand
             ShowPlan(session, status);
         if (!session.Json && !isDry && status.Replacing.Count > 0)
             session.Out.WriteLine(Text.OneLine($"replacing the replicas of {string.Join(", ", status.Replacing)}"));
-        // A server of an earlier release names no revision, and its replicas are replaced by rollouts.
-        return isDry || status.Revision == 0 ? ExitCode.Done : await WaitAsync(session, parse, status, stop);
+        return isDry ? ExitCode.Done : await WaitAsync(session, parse, status, stop);
     }
 
     private static void ShowPlan(Session session, PolicyStatus status)

@@ -25,18 +25,11 @@ internal static class ExportCommand
     }
 
     /// <summary>Returns the file of a stack, or null if there is no such stack.</summary>
-    /// <exception cref="RefusedException">The leader is of a release that would ignore what an apply keeps or
-    /// expects.</exception>
     public static string? Fetch(Session session, string stack)
     {
         try
         {
             return session.Api.ExportStack(new ExportStackRequest { Stack = stack }).Compose;
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            throw new RefusedException(
-                "the servers are too old for exported files and for --expect-revision; run `orc upgrade` first");
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {

@@ -23,16 +23,14 @@ internal static class PlanCommand
             var files = PreviewFlags.Convert(
                 session, compose.Read(session, parse, preview, services.Named(parse)), preview, builds: null);
             var spec = files.Spec!;
-            await IsolationSupport.CheckServersAsync(session, spec, cancellation);
             var project = new OfferedProject(files);
             var request = new PlanStackRequest
             {
-                Files = project.Offer, Scope = await services.ReadScopeAsync(session, parse, files, cancellation),
+                Files = project.Offer, Scope = services.ReadScope(parse, files),
                 Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
                 KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
             };
             var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
-            plan.Warnings.Add(project.WarningsFor(plan.Files));
             plan.Files = null;
             session.Warn(plan.Warnings);
             session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));

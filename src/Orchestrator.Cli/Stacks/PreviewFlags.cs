@@ -73,7 +73,7 @@ internal sealed class PreviewFlags
     public static Dictionary<string, string> VariablesOf(PreviewOptions? options) => options is null ? []
         : new Dictionary<string, string> { [PreviewRoutes.NameVariable] = PreviewNames.LabelFor(options.Name) };
 
-    // Servers of earlier releases would run the job on the data of production.
+    // The job runs only in previews, so a real stack needs no image for it.
     private static ComposeResult WithoutCleaningJob(ComposeResult files)
     {
         if (CleaningJobs.Find(files.Spec!) is not { } job)

@@ -21,13 +21,8 @@ internal sealed class ProjectApply(Session session, ParseResult parse, ConsentOp
         Project = files.Facts,
     };
 
-    public async Task<ApplyStackResponse> SendAsync(ApplyStackRequest request, CancellationToken stop)
-    {
-        var answer = await consent.CallAsync(
-            session, parse, request.Accept, () => Project.ApplyAsync(session, request, stop), stop);
-        answer.Warnings.Add(Project.WarningsFor(answer.Files));
-        return answer;
-    }
+    public Task<ApplyStackResponse> SendAsync(ApplyStackRequest request, CancellationToken stop) =>
+        consent.CallAsync(session, parse, request.Accept, () => Project.ApplyAsync(session, request, stop), stop);
 
     public Task<StartRunResponse> StartRunAsync(StartRunRequest request, CancellationToken stop) =>
         consent.CallAsync(

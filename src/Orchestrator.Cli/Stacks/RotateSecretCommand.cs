@@ -20,7 +20,6 @@ internal static class RotateSecretCommand
             var written = parse.GetRequiredValue(secret);
             if (written.Split('/') is not [[_, ..] stack, [_, ..] name])
                 throw new RefusedException($"secret {written}: expected STACK/NAME, as `orc secret ls` shows them");
-            await IsolationSupport.CheckLevelAsync(session, FormatLevel.Seventh, "orc secret rotate", stop);
             var request = new RotateSecretRequest
             {
                 Stack = stack, Name = name, RequestId = Session.NewRequestId(), Asks = consent.Asks(session, parse),

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
@@ -16,10 +15,6 @@ internal sealed class ServiceChoice
 
     public static Argument<string[]> Argument(string description) =>
         new Argument<string[]>("SERVICE") { Description = description, Arity = ArgumentArity.ZeroOrMore };
-
-    /// <summary>Servers of earlier releases would ignore the names, and act on the whole stack.</summary>
-    public static Task CheckServersAsync(Session session, CancellationToken stop) =>
-        IsolationSupport.CheckLevelAsync(session, FormatLevel.Seventh, "this command", stop);
 
     /// <exception cref="RefusedException">The file lacks one of the services.</exception>
     public static void Check(ComposeResult files, IEnumerable<string> names) =>
@@ -52,13 +47,6 @@ internal sealed class ServiceChoice
     }
 
     /// <summary>Returns null if no service is named, because the command then concerns the whole stack.</summary>
-    public async Task<ApplyScope?> ReadScopeAsync(
-        Session session, ParseResult parse, ComposeResult files, CancellationToken stop)
-    {
-        if (Named(parse) is [])
-            return null;
-        var scope = new ApplyScope { Services = { Read(parse, files) } };
-        await CheckServersAsync(session, stop);
-        return scope;
-    }
+    public ApplyScope? ReadScope(ParseResult parse, ComposeResult files) =>
+        Named(parse) is [] ? null : new ApplyScope { Services = { Read(parse, files) } };
 }

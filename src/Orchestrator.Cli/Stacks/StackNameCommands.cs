@@ -41,7 +41,7 @@ internal static class StackNameCommands
         {
             return await ListAsync(session, stack, stop);
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
             return new Belongings();
         }

@@ -49,7 +49,6 @@ internal sealed class UnappliedEdits(Session session, ComposeOptions compose, Pa
 
     private async Task<PlanStackResponse?> PlanAsync(List<Service> services, CancellationToken stop)
     {
-        await ServiceChoice.CheckServersAsync(session, stop);
         var files = compose.ReadQuietly(session, parse, services.ConvertAll(service => service.Name));
         var names = services.Select(each => each.Name).Intersect(files.Spec?.Services.Select(each => each.Name) ?? []);
         var request = new PlanStackRequest { Scope = new ApplyScope { Services = { names }, KeepsDigests = true } };

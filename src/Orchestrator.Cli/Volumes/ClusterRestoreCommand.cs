@@ -48,9 +48,6 @@ internal sealed class ClusterRestoreCommand
     private async Task<int> RunAsync(Session session, ParseResult parse, CancellationToken stop)
     {
         var (request, shown) = (RequestOf(parse), new HashSet<string>());
-        // An earlier release would ignore the time, and take the newest backups. It refuses each dry run.
-        if (request.AtMs > 0)
-            await new DryRun(session, stop).AskAsync(api => api.RestoreClusterAsync, request);
         var last = await CallAsync(session, request, shown, stop);
         if (last.Result is null)
         {

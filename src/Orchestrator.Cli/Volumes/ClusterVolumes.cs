@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
@@ -21,12 +20,6 @@ internal static class ClusterVolumes
         }
         catch (RefusedException e) when (e.ExitCode == ExitCode.Unreachable && session.HasEngine)
         {
-            return [];
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // The server is of an earlier release and does not know this request. So return an empty list, and show
-            // only the volumes of this machine.
             return [];
         }
     }

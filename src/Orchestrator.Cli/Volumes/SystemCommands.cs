@@ -152,21 +152,10 @@ internal static class SystemCommands
             All = all, KeepsShared = !all, Until = filters.LastOrDefault(IsTime)?.Split('=', 2)[1] ?? "",
         };
 
-    // Agents of the first release have no cache.
     private static async Task<long> PruneCacheAsync(
-        Session session, bool all, string[] filters, CancellationToken cancellation)
-    {
-        if (CachePruneOf(all, filters) is not { } request)
-            return 0;
-        try
-        {
-            return (await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation)).Bytes;
-        }
-        catch (Grpc.Core.RpcException old) when (Session.IsUnknownMethod(old))
-        {
-            return 0;
-        }
-    }
+        Session session, bool all, string[] filters, CancellationToken cancellation) =>
+        CachePruneOf(all, filters) is { } request
+            ? (await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation)).Bytes : 0;
 
     private static bool IsTime(string filter) => filter.StartsWith("until=", StringComparison.Ordinal);
 

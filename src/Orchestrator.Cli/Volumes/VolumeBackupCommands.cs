@@ -92,7 +92,7 @@ internal static class VolumeBackupCommands
         {
             Schedule = NameOf(parse.GetRequiredValue(volume)), Backup = parse.GetValue(backup) ?? "",
             To = parse.GetValue(to) ?? "", Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop),
-            Together = parse.GetValue(together), Alone = parse.GetValue(alone) || !parse.GetValue(together),
+            Together = parse.GetValue(together), Alone = parse.GetValue(alone),
             SkipDamaged = parse.GetValue(skipDamaged),
         };
         Task DryRunAsync(DryRun dryRun, ParseResult parse) =>

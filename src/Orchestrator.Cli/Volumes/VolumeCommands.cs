@@ -147,7 +147,7 @@ internal static class VolumeCommands
                     new LocalRemovals { Volumes = { new RemoveVolumeRequest { Name = name, Force = force } } });
         }
         catch (RpcException e) when (e.StatusCode is not (StatusCode.Unavailable or StatusCode.Cancelled)
-            && !Session.IsUnknownMethod(e))
+            && !Transport.CallFailures.IsUnknownMethod(e))
         {
             dryRun.Result.Problems.Add(e.Status.Detail);
         }

@@ -72,9 +72,6 @@ internal sealed class VolumeScheduleCommand
             SessionToken = asked.SessionToken,
         };
         var answer = await session.Api.ScheduleVolumeBackupsAsync(request, cancellationToken: cancellation);
-        if (!asked.Off && schedule.Incremental && !answer.Incremental)
-            throw new RefusedException(
-                "the cluster runs an earlier release, so it has scheduled whole backups; upgrade it, and try again");
         session.Warn(answer.Warnings);
         if (!asked.Off || session.Json)
             return Show(session, answer);

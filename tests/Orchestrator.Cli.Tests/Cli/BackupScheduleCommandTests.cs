@@ -26,13 +26,12 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_ignores_the_wish_for_incremental_backups_is_reported()
+    public async Task The_wish_for_incremental_backups_is_sent()
     {
         string[] command = ["volume", "backup", "schedule", "shop_data", "/mnt/backups", "--incremental"];
         var (exitCode, _, error) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
         Assert.True(Assert.Single(_cluster.Requests.OfType<ScheduleVolumeRequest>()).Schedule.Incremental);
-        Assert.Equal(1, exitCode);
-        Assert.Contains("has scheduled whole backups", error, StringComparison.Ordinal);
+        Assert.True(exitCode == 0, error);
     }
 
     [Fact]
@@ -43,15 +42,14 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_word_now_runs_the_schedule_and_notices_a_server_that_ignores_it()
+    public async Task The_word_now_runs_the_schedule()
     {
         _cluster.Backups.Plan = new() { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5 };
 
         var (exitCode, _, error) = await _cluster.OrcAsync(["cluster", "backup", "now"]);
 
         Assert.True(_cluster.Requests.OfType<ScheduleBackupsRequest>().Last().Now);
-        Assert.Equal(1, exitCode);
-        Assert.Contains("an earlier release", error, StringComparison.Ordinal);
+        Assert.True(exitCode == 0, error);
     }
 
     [Theory, InlineData(1), InlineData(2, "--password-file", "/no/password")]

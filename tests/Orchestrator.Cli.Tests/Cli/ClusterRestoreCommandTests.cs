@@ -37,15 +37,6 @@ public sealed class ClusterRestoreCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_time_is_not_sent_to_a_server_that_would_ignore_it()
-    {
-        var (exitCode, _, _) = await OrcAsync("cluster restore shop --replace --at 1h");
-
-        Assert.NotEqual(0, exitCode);
-        Assert.Empty(_cluster.Requests);
-    }
-
-    [Fact]
     public async Task Data_that_is_still_missing_fails_the_command()
     {
         _cluster.Restored.Problems.Add("volume shop_data: it has no backup");

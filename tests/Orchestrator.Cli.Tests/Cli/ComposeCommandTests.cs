@@ -56,23 +56,6 @@ public sealed class ComposeCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("up -d")]
-    [InlineData("apply web")]
-    [InlineData("plan web")]
-    [InlineData("down")]
-    [InlineData("compose stop web")]
-    [InlineData("compose run --rm web true")]
-    public async Task A_server_that_would_ignore_the_names_gets_no_change(string line)
-    {
-        _cluster.Info.FormatLevel = FormatLevel.Sixth;
-
-        var (exitCode, _, error) = await _cluster.OrcAsync(line.Split(' '));
-
-        Assert.True(exitCode == 1, error);
-        Assert.DoesNotContain(_cluster.Requests, IsChange);
-    }
-
-    [Theory]
     [InlineData("compose kill web", "would replace a killed replica")]
     [InlineData("compose watch", "do not see this machine's files")]
     [InlineData("up --exit-code-from web", "orc compose run")]

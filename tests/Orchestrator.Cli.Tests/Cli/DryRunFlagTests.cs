@@ -24,7 +24,7 @@ public sealed class DryRunFlagTests
     }
 
     [Fact]
-    public async Task An_earlier_release_gets_no_call_that_changes_anything()
+    public async Task A_dry_run_makes_no_call_that_changes_anything()
     {
         var lines = from each in CommandWalk.Of(Programs.All["orc"])
                     where IsDestructive(each.Command)
@@ -39,7 +39,7 @@ public sealed class DryRunFlagTests
             var said = $"orc {string.Join(' ', words)}: {Encoding.UTF8.GetString(error.ToArray())}";
             Assert.True(exitCode != ExitCode.Usage, said);
             Assert.True(old.Refused.TrueForAll(method => method.Contains("DryRuns/")), $"{said} {old.Refused.Count}");
-            Assert.True(old.Refused.Count == 0 || (exitCode == 1 && said.Contains("needs release 0.7.0")), said);
+            Assert.True(old.Refused.Count == 0 || (exitCode == 1 && said.Contains("needs a newer release")), said);
         }
     }
 

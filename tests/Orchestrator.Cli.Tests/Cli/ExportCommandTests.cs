@@ -79,19 +79,6 @@ public sealed class ExportCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Servers_that_cannot_export_get_no_exported_file()
-    {
-        await using var old = await FakeCluster.StartAsync();
-        var file = Write("shop/compose.yaml", "x-orc-keep: true\nservices: {web: {image: a}}");
-
-        var (exitCode, _, error) = await old.OrcAsync(["apply", "-f", file]);
-
-        Assert.Equal(1, exitCode);
-        Assert.Contains("the servers are too old", error, StringComparison.Ordinal);
-        Assert.Empty(old.Requests.OfType<ApplyStackRequest>());
-    }
-
-    [Fact]
     public async Task The_schema_is_printed() =>
         Assert.Equal((0, ComposeSchema.Read(), ""), await OrcAsync("compose", "schema"));
 

@@ -161,6 +161,9 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
     public override Task<SwitchStackResponse> StopStack(SwitchStackRequest request, ServerCallContext context) =>
         Answer(request, new SwitchStackResponse());
 
+    public override Task<Belongings> ListBelongings(ListBelongingsRequest request, ServerCallContext context) =>
+        Task.FromResult(new Belongings());
+
     public override Task<RemoveStackResponse> RemoveStack(RemoveStackRequest request, ServerCallContext context) => Answer(request, new RemoveStackResponse());
 
     public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) =>

@@ -89,14 +89,14 @@ public sealed class ForecastCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_earlier_release_still_drains_but_refuses_the_dry_run()
+    public async Task A_failed_forecast_stops_only_the_dry_run()
     {
         _cluster.Forecast = null;
 
         var (exitCode, _, error) = await _cluster.OrcAsync(["node", "drain", "a", "--dry-run"]);
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("needs release 0.7.0", error, StringComparison.Ordinal);
+        Assert.Contains("needs a newer release", error, StringComparison.Ordinal);
         Assert.Empty(_cluster.Requests);
         Assert.Equal(
             (0, "node a is drained: its replicas are being replaced elsewhere\n", ""),

@@ -11,38 +11,21 @@ public sealed class IsolationCommandTests : IDisposable
     public IsolationCommandTests()
     {
         File.WriteAllText($"{_directory}/Dockerfile", "FROM base\nRUN make\n");
-        File.WriteAllText($"{_directory}/list.yaml", "name: shop\nservices: {web: {image: a, x-orc-egress: []}}");
         File.WriteAllText($"{_directory}/build.yaml", "name: shop\nservices: {web: {build: ., runtime: runsc}}");
     }
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [InlineData("apply --detach -f DIR/list.yaml")]
-    [InlineData("plan -f DIR/list.yaml")]
-    [InlineData("run --cluster -d --isolation user app")]
-    [InlineData("stack demand shop --isolation user")]
-    public async Task Servers_that_would_ignore_a_limit_get_no_request(string line)
-    {
-        await using var cluster = await FakeCluster.StartAsync();
-        cluster.Info.FormatLevel = FormatLevel.Third;
-
-        Assert.Contains("earlier release", (await cluster.OrcAsync(Words(line))).Error);
-        Assert.All(cluster.Requests, request => Assert.IsType<GetClusterInfoRequest>(request));
-        cluster.Info.FormatLevel = FormatLevel.Fourth;
-        Assert.Equal(0, (await cluster.OrcAsync(Words(line))).ExitCode);
-    }
-
-    [Theory]
     [InlineData("run --isolation sandbox app")]
     [InlineData("build --isolation sandbox DIR")]
     [InlineData("compose build -f DIR/build.yaml")]
-    public async Task An_agent_that_would_ignore_the_level_gets_no_request(string line)
+    public async Task An_agent_that_lacks_the_level_gets_no_request(string line)
     {
-        await using var old = await FakeBuilder.StartAsync();
+        await using var builder = await FakeBuilder.StartAsync();
 
-        Assert.Contains("sandbox: the agent is of an earlier release", (await old.OrcAsync(Words(line))).Error);
-        Assert.Empty(old.Options.Dockerfile);
+        Assert.Contains("sandbox: runsc is missing", (await builder.OrcAsync(Words(line))).Error);
+        Assert.Empty(builder.Options.Dockerfile);
     }
 
     [Theory]
@@ -54,11 +37,10 @@ public sealed class IsolationCommandTests : IDisposable
     public async Task A_demand_sends_only_what_is_named_and_tells_what_it_replaces(string flags, string json)
     {
         await using var cluster = await FakeCluster.StartAsync();
-        cluster.Info.FormatLevel = FormatLevel.Fourth;
         cluster.Policy.Policy.Demands = new Demands { Previews = Isolation.User, Egress = new EgressList() };
         cluster.Policy.Replacing.Add("shop/web");
 
-        var (_, output, _) = await cluster.OrcAsync(Words($"stack demand {flags}"));
+        var (_, output, _) = await cluster.OrcAsync(Words($"stack demand --detach {flags}"));
 
         Assert.Equal(UpdatePolicyRequest.Parser.ParseJson($"{{{json}}}".Replace('\'', '"')), cluster.Requests.Last());
         Assert.EndsWith("previews user, egress []\nreplacing the replicas of shop/web\n", output);
@@ -78,18 +60,6 @@ public sealed class IsolationCommandTests : IDisposable
 
         Assert.Contains(error, (await cluster.OrcAsync(Words($"stack demand {flags}"))).Error);
         Assert.Empty(cluster.Requests);
-    }
-
-    [Theory]
-    [InlineData("--all-stacks --isolation user"), InlineData("--all-stacks --egress *"), InlineData("a --exempt on")]
-    public async Task A_demand_on_all_stacks_needs_servers_that_know_it(string flags)
-    {
-        await using var cluster = await FakeCluster.StartAsync();
-        cluster.Info.FormatLevel = FormatLevel.Fourth;
-
-        Assert.Contains("earlier release", (await cluster.OrcAsync(Words($"stack demand {flags}"))).Error);
-        cluster.Info.FormatLevel = FormatLevel.Fifth;
-        Assert.Equal(0, (await cluster.OrcAsync(Words($"stack demand {flags}"))).ExitCode);
     }
 
     [Theory, InlineData("--network host"), InlineData("--network other"), InlineData("--network-alias a")]

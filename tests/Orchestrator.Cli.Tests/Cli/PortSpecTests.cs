@@ -9,14 +9,6 @@ public sealed class PortSpecTests
 {
     private static readonly PortSpec s_phone = new() { Target = 5060, Published = 5061, Protocol = Protocol.Sctp };
 
-    /// <summary>Release 90d4c25 treats every protocol except UDP as TCP, and skips ports whose field 2 is 0.</summary>
-    [Fact]
-    public void An_earlier_release_sees_an_sctp_port_that_is_not_published()
-    {
-        var sent = PortSpec.Parser.ParseFrom(s_phone.ToByteArray());
-        Assert.Equal((5061, Protocol.Sctp, 0), (sent.Published, sent.Protocol, sent.PublishedTcpUdp));
-    }
-
     [Fact]
     public void The_published_port_does_not_depend_on_the_order_of_writing()
     {

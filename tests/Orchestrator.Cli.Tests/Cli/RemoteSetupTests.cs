@@ -11,7 +11,7 @@ public sealed class RemoteSetupTests
     [InlineData("x86_64", "armv7l", "the system is Linux armv7l")]
     [InlineData("systemd=yes", "", "no systemd")]
     [InlineData("root=yes", "", "has no sudo")]
-    [InlineData("root=yes", "root=yes\norcd=0.2.0+cd175a1b", "the release 0.2.0")]
+    [InlineData("root=yes", "root=yes\norcd=0.6.0+26a03c41", "the release 0.6.0")]
     public void A_machine_that_cannot_be_set_up_gets_its_reason(string part, string other, string reason)
     {
         var facts = RemoteSetup.ReadFacts(Good.Replace(part, other, StringComparison.Ordinal));

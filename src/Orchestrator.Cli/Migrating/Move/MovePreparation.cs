@@ -76,16 +76,9 @@ internal sealed class MovePreparation(Session session, DockerFleet fleet, Docker
     {
         session.UseClusterAsEngine(new Metadata.Entry(BuildNodes.Header, node));
         Say($"pulling the image {image.Split('@')[0]} on {node}");
-        try
-        {
-            using var call = session.Images.Pull(
-                new PullImageRequest { Reference = image, OnlyIfMissing = true }, cancellationToken: cancellation);
-            await call.ResponseStream.ReadAllAsync(cancellation).CountAsync(cancellation);
-        }
-        catch (RpcException e) when (Session.IsUnknownMethod(e))
-        {
-            Say("the servers are of an earlier release, so the node pulls it after the stop");
-        }
+        using var call = session.Images.Pull(
+            new PullImageRequest { Reference = image, OnlyIfMissing = true }, cancellationToken: cancellation);
+        await call.ResponseStream.ReadAllAsync(cancellation).CountAsync(cancellation);
     }
 
     private async Task<bool> HasImageAsync(string name, CancellationToken cancellation)

@@ -196,7 +196,6 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
                 Digests = { stack.Digests },
             };
             var plan = await PlanAsync(stack, files, cancellation);
-            PinIgnored(request, plan);
             // The containers have shared these files in Docker, and have had these values there.
             request.Accept.Add(FindingKind.SharedPath.Name);
             request.Accept.Add(plan.Risks
@@ -209,15 +208,6 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
             if (await WaitAsync(name, change, limit, cancellation) is not ExitCode.Done and var code)
                 result = code;
         return result;
-    }
-
-    // Servers of an earlier release look the tag up, which may name a version that cannot read the files.
-    private static void PinIgnored(ApplyStackRequest request, PlanStackResponse plan)
-    {
-        foreach (var service in request.Spec.Services)
-            if (request.Digests.TryGetValue(service.Name, out var digest)
-                && plan.Images.GetValueOrDefault(service.Name) != digest)
-                service.Container.Image += $"@{digest}";
     }
 
     private async Task<int> WaitAsync(string stack, AppliedChange change, TimeSpan? limit,

@@ -31,7 +31,7 @@ internal sealed class NodeChecks(Session session, MoveRules rules, CancellationT
             if (refusal is not null)
                 Obstacles.Add(refusal);
             else if (place is null)
-                Warnings.Add($"the room and the devices of {data.Node} are not checked before `orc upgrade`");
+                Warnings.Add($"{data.Node} does not tell how much room it has");
             else if (sizes.ContainsKey(data.Place))
                 needs.Add((data, place));
             else

@@ -35,12 +35,11 @@ public sealed class BuildScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task An_earlier_agent_gets_all_files_that_an_ignore_file_in_UTF_16_leaves()
+    public async Task The_agent_gets_only_the_files_that_an_ignore_file_in_UTF_16_leaves()
     {
         Write(".env", "password");
         File.WriteAllText($"{_directory}/.dockerignore", ".*\r\n", Encoding.BigEndianUnicode);
         await using var builder = await FakeBuilder.StartAsync();
-        builder.Sources = null;
 
         Assert.Equal(0, (await builder.OrcAsync(["build", _directory])).ExitCode);
 

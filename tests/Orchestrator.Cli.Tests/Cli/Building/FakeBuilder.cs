@@ -31,9 +31,10 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, l => l.Protocols = HttpProtocols.Http2));
         builder.Services.AddGrpc(o => o.MaxReceiveMessageSize = null);
-        builder.Services.AddSingleton(this);
+        builder.Services.AddSingleton(this).AddSingleton(new WithoutSandbox());
         _host = builder.Build();
         _host.MapGrpcService<FakeBuilder>();
+        _host.MapGrpcService<WithoutSandbox>();
     }
 
     public BuildOptions Options { get; private set; } = new();
@@ -41,8 +42,8 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
     /// <summary>The received files by context and path, with their content or the target of the link.</summary>
     public Dictionary<string, string> Files { get; } = [];
 
-    /// <summary>The sources for which it asks; null: it is of an earlier release, which cannot ask.</summary>
-    public string[]? Sources { get; set; } = ["."];
+    /// <summary>The sources for which it asks.</summary>
+    public string[] Sources { get; set; } = ["."];
 
     /// <summary>The error of the only step; null: it succeeds.</summary>
     public string? Failure { get; init; }
@@ -111,9 +112,6 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
 
     private async Task AskAsync(IServerStreamWriter<BuildOutput> outputs)
     {
-        if (Sources is null)
-            throw new RpcException(
-                new Status(StatusCode.InvalidArgument, "only the first message of a build may contain options"));
         foreach (var name in Options.ListedContexts)
             await outputs.WriteAsync(new() { Paths = new() { Context = name, Answer = name, Sources = { Sources } } });
     }
@@ -145,5 +143,14 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
         await outputs.WriteAsync(new BuildOutput { Step = step });
         if (Failure is not null)
             throw new RpcException(new Status(StatusCode.FailedPrecondition, Failure));
+    }
+
+    private sealed class WithoutSandbox : LocalContainers.LocalContainersBase
+    {
+        public override Task<ListIsolationsResponse> ListIsolations(
+            ListIsolationsRequest request, ServerCallContext context) => Task.FromResult(new ListIsolationsResponse
+            {
+                Trials = { new IsolationTrial { Level = Isolation.Sandbox, Obstacle = "runsc is missing" } },
+            });
     }
 }
