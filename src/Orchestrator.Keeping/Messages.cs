@@ -12,27 +12,6 @@ public static class KeeperProtocol
     /// </summary>
     public const int Version = 6;
 
-    /// <summary>
-    /// The first protocol version with leases, which limit how long a container may run without a renewal. A keeper
-    /// with a lower version would never kill a container whose lease is over.
-    /// </summary>
-    public const int LeaseVersion = 2;
-
-    /// <summary>The first version that knows <see cref="RestoreAnnotations"/>. Earlier ones ignore them.</summary>
-    public const int RestoreVersion = 3;
-
-    /// <summary>The first version that knows <see cref="MessageKind.RenewOne"/>.</summary>
-    public const int RenewOneVersion = 4;
-
-    /// <summary>The first version that knows <see cref="IsolationMarks"/>.</summary>
-    public const int IsolationVersion = 5;
-
-    /// <summary>The first version that knows <see cref="MessageKind.ThawAt"/>.</summary>
-    public const int ThawVersion = 5;
-
-    /// <summary>The first version that knows <see cref="SecretVariableFile"/>. Earlier ones ignore it.</summary>
-    public const int SecretVariablesVersion = 6;
-
     /// <summary>The name of the keeper's Unix socket in the runtime's root directory.</summary>
     public const string SocketName = "keeper.sock";
 
@@ -125,7 +104,7 @@ public sealed record StartRequest(string Id, string Bundle, string Log, long Log
         if (message.IsAtEnd)
             return request;
         request = request with { LeaseMs = message.LongNumber(), LeaseFromMs = message.LongNumber() };
-        // Engines of earlier versions do not send the following fields, so these keep their defaults.
+        // The handover of an earlier keeper lacks the following fields, so these keep their defaults.
         return message.IsAtEnd ? request : request with { GraceMs = message.LongNumber(), StopSignal = message.Number() };
     }
 }

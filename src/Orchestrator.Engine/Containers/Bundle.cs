@@ -55,7 +55,6 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
             LacksHome = !process.Sets("HOME"),
             LacksTerm = !process.Sets("TERM"),
             IsRestored = options.Checkpoint is not null,
-            HasSecretVariables = options.SecretVariables is not null,
             LogBytesMax = options.LogBytesMax,
             LogFilesMax = options.LogFilesMax,
             Volumes = plan.Volumes,

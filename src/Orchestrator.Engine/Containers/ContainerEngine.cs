@@ -199,12 +199,6 @@ public sealed class ContainerEngine : IDisposable
             if (container.State != ContainerState.Created)
                 throw new ContainerException($"container {container.Id} cannot be started: it is {container.State}");
             container.Become(container.Record with { State = ContainerState.Starting });
-            if (container.Record.IsRestored)
-                await _keeper.AwaitVersionAsync(KeeperProtocol.RestoreVersion);
-            if (container.Record.Isolation != IsolationLevel.None)
-                await _keeper.AwaitVersionAsync(KeeperProtocol.IsolationVersion);
-            if (container.Record.HasSecretVariables)
-                await _keeper.AwaitVersionAsync(KeeperProtocol.SecretVariablesVersion);
             BecomeRunning(container, await _keeper.StartAsync(new StartRequest(
                 container.Id, container.Directory, container.LogPath, LogBytesMax(container), LogFilesMax(container), (InputMode)container.Record.Input)
             {

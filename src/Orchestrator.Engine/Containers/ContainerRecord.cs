@@ -89,9 +89,6 @@ public sealed record ContainerRecord
     /// <summary>True if this run continues from a checkpoint.</summary>
     public bool IsRestored { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasSecretVariables { get; init; }
-
     /// <summary>
     /// The size in bytes at which the log file is rotated. For this size and for the number of log files, 0 means the
     /// engine's default.

@@ -1,4 +1,3 @@
-using Orchestrator.Keeping;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Containers;
@@ -42,7 +41,7 @@ internal sealed class FrozenContainers(ContainerEngine engine, string record) : 
         // Write the ids to the file before the containers are frozen. This engine can be killed at any moment, and the
         // next one must then thaw them. Append the ids, because the containers of earlier lines are still frozen.
         await File.AppendAllLinesAsync(record, more.Select(c => c.Id), cancellation);
-        await engine.Keeper.AwaitVersionAsync(KeeperProtocol.ThawVersion);
+        await engine.Keeper.AwaitUpgradeAsync();
         _frozen.AddRange(more);
         await Task.WhenAll(more.Select(FreezeAsync));
         foreach (var container in containers)

@@ -35,6 +35,8 @@ internal sealed class KeeperClient(
 
     public int KeeperPid { get; private set; }
 
+    private bool IsOutdated => _version < KeeperProtocol.Version;
+
     /// <returns>Completes when this class is connected to a keeper and has passed its list of containers to the
     /// engine.</returns>
     /// <exception cref="ContainerException">The keeper could not be started.</exception>
@@ -52,8 +54,7 @@ internal sealed class KeeperClient(
     /// runtime.</exception>
     public async Task<RunningProcess> StartAsync(StartRequest request)
     {
-        if (request.LeaseMs > 0)
-            await AwaitVersionAsync(KeeperProtocol.LeaseVersion);
+        await AwaitUpgradeAsync();
         var start = ExpectAsync(request.Id);
         lock (_sending)
             Send(request.Write(_sent));
@@ -68,6 +69,9 @@ internal sealed class KeeperClient(
         lock (_sending)
         {
             _renewedFromMs = fromMs;
+            // The renewal follows the first answer that has the present version.
+            if (IsOutdated)
+                Send([(byte)MessageKind.Hello]);
             SendRenewal();
         }
     }
@@ -187,11 +191,11 @@ internal sealed class KeeperClient(
         }
     }
 
-    /// <summary>Waits until the keeper process has this version. A keeper of an earlier release is upgraded after the
+    /// <summary>Waits until the keeper process has the present version. An earlier keeper is upgraded after the
     /// connection, but does not report when that is done. So this asks for its version until it has changed.</summary>
-    public async Task AwaitVersionAsync(int version)
+    public async Task AwaitUpgradeAsync()
     {
-        for (var since = BootClock.NowMs; _version < version; await Task.Delay(s_retry))
+        for (var since = BootClock.NowMs; IsOutdated; await Task.Delay(s_retry))
         {
             if (BootClock.NowMs - since > s_patience.TotalMilliseconds)
                 throw new ContainerException(
@@ -208,7 +212,7 @@ internal sealed class KeeperClient(
         lock (_sending)
         {
             // The keeper does not tell when its upgrade is done, so it is asked for its version again.
-            if (_version < KeeperProtocol.RenewOneVersion)
+            if (IsOutdated)
             {
                 Send([(byte)MessageKind.Hello]);
                 return;
@@ -234,7 +238,7 @@ internal sealed class KeeperClient(
 
     private void SendRenewal()
     {
-        if (_version < KeeperProtocol.LeaseVersion || _renewedFromMs == 0)
+        if (IsOutdated || _renewedFromMs == 0)
             return;
         var message = new MessageWriter(_sent, MessageKind.Renew);
         message.Put(_renewedFromMs);
