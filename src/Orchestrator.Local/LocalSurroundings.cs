@@ -39,7 +39,7 @@ internal sealed class LocalSurroundings(
     }
 
     public void Save(LocalRecord record) =>
-        AtomicFile.Write(PathOf(record.Id), DowngradeGuard.Add(record, r => r.Spec?.Container).ToByteArray());
+        AtomicFile.Write(PathOf(record.Id), record.ToByteArray());
 
     public void Forget(string id) => DurableFile.Delete(PathOf(id));
 

@@ -1,5 +1,3 @@
-using Orchestrator.Model.Upgrading;
-
 namespace Orchestrator.Transport;
 
 /// <summary>The header in which each gRPC call and each answer names the release of its sender.</summary>

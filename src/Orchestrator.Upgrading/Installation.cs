@@ -17,7 +17,7 @@ internal sealed class Installation(string release, string programs)
                 + "packages; use an archive that has them, or install them by hand"
             : null;
 
-    /// <summary>Lets the release check the kernel and the libraries. Earlier releases have no script for it.</summary>
+    /// <summary>Lets the release check the kernel and the libraries, if its archive has the script.</summary>
     /// <exception cref="UpgradeException">This machine is too old for the release.</exception>
     public async Task CheckRequirementsAsync()
     {

@@ -35,8 +35,7 @@ internal sealed class PeerConnection(BlobPeer peer, Descriptor blob) : IDisposab
             .EnsureSuccessStatusCode();
     }
 
-    /// <summary>Returns the chunks of the blob; null if the node does not know them. Nodes of earlier releases never
-    /// do.</summary>
+    /// <summary>Returns the chunks of the blob; null if the node does not know them.</summary>
     /// <exception cref="HttpRequestException">The node does not answer.</exception>
     public async Task<IReadOnlyList<BlobChunk>?> GetChunksAsync(CancellationToken stop)
     {

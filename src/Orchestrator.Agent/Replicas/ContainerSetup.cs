@@ -71,8 +71,8 @@ public static class ContainerSetup
     public static string? UnnamedVolume(Assignment replica, string target) =>
         VolumeNames.KeepsUnnamed(replica.Service, replica.Spec) ? VolumeNames.OfSlot(replica.Stack, replica.Service, replica.Slot, target) : null;
 
-    // Returns the mounts for which the compose file names no volume. The image's volumes are included, because servers
-    // of an earlier release do not list them in the spec.
+    // Returns the mounts for which the compose file names no volume. The image's volumes are included, because a spec
+    // that an earlier release has stored does not list them.
     private static IEnumerable<MountSpec> Unnamed(ContainerSpec spec, ImageConfig image)
     {
         var mounted = spec.Mounts.Select(m => m.Target).Concat(spec.Secrets.Select(s => s.Target)).ToList();

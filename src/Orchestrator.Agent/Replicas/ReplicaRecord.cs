@@ -29,7 +29,7 @@ internal sealed record ReplicaRecord(Assignment Assignment, Observed Observed)
     public void Save(string path)
     {
         using var file = new AtomicFile(path, AtomicFile.Usual);
-        DowngradeGuard.Add(Assignment, r => r.Spec?.Container).WriteDelimitedTo(file.Content);
+        Assignment.WriteDelimitedTo(file.Content);
         Observed.WriteDelimitedTo(file.Content);
         file.CommitUnflushed();
     }

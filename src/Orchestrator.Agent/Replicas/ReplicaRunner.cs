@@ -82,8 +82,8 @@ internal sealed partial class ReplicaRunner : IDisposable
     };
 
     /// <summary>Returns a volume that both replicas mount because they have the same slot, such as "web.1". Returns
-    /// null if there is none. This looks at the containers, because servers of an earlier release do not list the
-    /// image's volumes in the spec.</summary>
+    /// null if there is none. This looks at the containers, because a spec that an earlier release has stored does
+    /// not list the image's volumes.</summary>
     public string? SharedWith(ReplicaRunner other)
     {
         var prefix = VolumeNames.SlotPrefix(Assignment.Stack, Assignment.Service, Assignment.Slot);

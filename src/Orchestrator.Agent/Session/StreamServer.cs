@@ -16,8 +16,8 @@ using Orchestrator.Upgrading;
 namespace Orchestrator.Agent.Session;
 
 /// <summary>Serves the streams that a server requests, for logs, exec, volumes and examinations. Each stream is a
-/// separate gRPC call, so a slow reader does not delay the others. These kinds stay for the servers of earlier
-/// releases. A new kind of call goes through <see cref="EngineRelay"/>.</summary>
+/// separate gRPC call, so a slow reader does not delay the others. They are the only way for these kinds.
+/// A new kind of call goes through <see cref="EngineRelay"/>.</summary>
 internal sealed class StreamServer(
     Dispatcher.DispatcherClient client, ReplicaTable replicas, ContainerEngine engine, NodeExaminer examiner, DataPlane dataPlane, ILogger logger, CancellationToken stopping)
 {

@@ -92,11 +92,6 @@ internal sealed class OrderlyStop(
                 await announce(stop, limit.Token);
                 return true;
             }
-            catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
-            {
-                // The servers run an earlier release.
-                return false;
-            }
             catch (Exception e) when (e is RpcException or OperationCanceledException)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(PollMs), time, CancellationToken.None);

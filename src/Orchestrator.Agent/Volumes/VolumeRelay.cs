@@ -249,7 +249,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         var answer = await SendTarAsync(output =>
             known is not null ? snapshot.WriteAsync(call.Arrival, known, output, stopping)
             : call is { Unused: true, CopiesFirst: false }
-                ? engine.Volumes.PackAsync(call.Name, call.Arrival, output.Tar, stopping, call.TextNames)
+                ? engine.Volumes.PackAsync(call.Name, call.Arrival, output.Tar, stopping)
             : snapshot.WriteAsync(call.Arrival, output.Tar, stopping));
         answer.Sum.FrozenMs = (long)snapshot.Frozen.TotalMilliseconds;
         return answer;
@@ -282,7 +282,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     /// before the last pass.</summary>
     private async Task<VolumeData> ReadInPassesAsync(VolumeCall call)
     {
-        using var passes = engine.Volumes.ReadInPasses(call.Name, call.Arrival, call.TextNames);
+        using var passes = engine.Volumes.ReadInPasses(call.Name, call.Arrival);
         while (!passes.IsReady)
             await SendPassAsync(passes, isLast: false);
         await send(new VolumeData { Ready = true });

@@ -56,7 +56,7 @@ internal sealed record TreeListing(IReadOnlyList<ListedFile> Files, long Allocat
     /// <exception cref="ContainerException">A file cannot be read.</exception>
     public Task<TreeSum> PackAsync(string directory, MarkedOutput output, CancellationToken cancellation) =>
         WholeTree.PackAsync(
-            directory, output.Tar, (packer, root) => Add(packer, root, output), needsText: false, cancellation);
+            directory, output.Tar, (packer, root) => Add(packer, root, output), cancellation);
 
     private void Add(TreePacker packer, ByteDirectory root, MarkedOutput output)
     {

@@ -25,9 +25,6 @@ public sealed class TreePasses : IDisposable
 
     internal TreePasses(string path) => _path = path;
 
-    /// <summary>Has the meaning of <see cref="TreePacker.NeedsText"/>.</summary>
-    public bool NeedsText { get; init; }
-
     /// <summary>If it is set, the passes leave these files out.</summary>
     internal KnownFiles? Known { get; init; }
 
@@ -68,7 +65,7 @@ public sealed class TreePasses : IDisposable
     public async Task WriteAsync(Stream tar, bool isLast, CancellationToken cancellation)
     {
         var sum = await WholeTree.PackAsync(
-            _path, tar, (packer, root) => Add(packer, root, isLast), NeedsText, cancellation);
+            _path, tar, (packer, root) => Add(packer, root, isLast), cancellation);
         _sums.Add(sum);
         IsReady = sum.Bytes <= SmallBytes || sum.Bytes > _bytesBefore / 2 || ++_passes == PassesMax;
         _bytesBefore = sum.Bytes;

@@ -29,13 +29,12 @@ internal static class WholeTree
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <exception cref="ContainerException">A file cannot be read.</exception>
-    public static Task<TreeSum> PackAsync(
-        string path, Stream output, CancellationToken cancellation, bool needsText = false) =>
-        PackAsync(path, output, (packer, directory) => packer.AddDirectory(directory, "."), needsText, cancellation);
+    public static Task<TreeSum> PackAsync(string path, Stream output, CancellationToken cancellation) =>
+        PackAsync(path, output, (packer, directory) => packer.AddDirectory(directory, "."), cancellation);
 
     /// <summary>Writes a tar with the entries that <paramref name="add"/> takes from the directory.</summary>
     public static Task<TreeSum> PackAsync(
-        string path, Stream output, Action<TreePacker, ByteDirectory> add, bool needsText,
+        string path, Stream output, Action<TreePacker, ByteDirectory> add,
         CancellationToken cancellation) => RunAsync(() =>
     {
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -43,7 +42,7 @@ internal static class WholeTree
         try
         {
             var tar = new TarWriter(hashed);
-            var packer = new TreePacker(tar, cancellation) { IsWhole = true, NeedsText = needsText };
+            var packer = new TreePacker(tar, cancellation) { IsWhole = true };
             using (var directory = Open(path))
                 add(packer, directory);
             tar.Finish();

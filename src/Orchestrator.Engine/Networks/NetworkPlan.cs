@@ -139,8 +139,8 @@ public sealed record NetworkPeer(IPAddress Address, [property: JsonPropertyName(
     /// <summary>The UDP port on which the node receives VXLAN packets.</summary>
     public ushort DataPort { get; init => field = OverlayDevices.PortOrDefault(value); } = OverlayDevices.VxlanPort;
 
-    /// <summary>The addresses from which programs of the node itself send requests. They are missing if the node has an
-    /// earlier release. The containers of such a node answer clients outside the cluster directly, and not through the
+    /// <summary>The addresses from which programs of the node itself send requests. They are missing in records of
+    /// earlier releases. The containers of such a node answer clients outside the cluster directly, and not through the
     /// node that has forwarded the request.</summary>
     public IReadOnlyList<IPAddress>? OwnAddresses { get; init; }
 

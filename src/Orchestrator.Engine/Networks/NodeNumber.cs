@@ -11,8 +11,7 @@ public static class NodeNumber
     /// Addresses with a smaller third byte are virtual IPs.</summary>
     public const int First = 16;
 
-    /// <summary>The largest number that fits into one byte. Agents of the first release support no larger
-    /// ones.</summary>
+    /// <summary>The largest number that fits into one byte.</summary>
     public const int LastOfOneByte = 255;
 
     /// <summary>The largest number of a node. It has 13 bits, because firewall marks and link-local addresses have no

@@ -37,7 +37,7 @@ public sealed class FilesAhead
     /// <summary>Writes the entries with their marks. The known files get marks, too.</summary>
     /// <exception cref="ContainerException">A file cannot be read.</exception>
     public Task<TreeSum> PackAsync(MarkedOutput output, CancellationToken cancellation) => WholeTree.PackAsync(
-        _directory, output.Tar, (packer, root) => Add(packer, root, output), needsText: false, cancellation);
+        _directory, output.Tar, (packer, root) => Add(packer, root, output), cancellation);
 
     private void Add(TreePacker packer, ByteDirectory root, MarkedOutput output)
     {

@@ -14,11 +14,10 @@ public sealed partial class VolumeStore
     /// <summary>Writes all files of a volume as a tar, with owners, modes, times, links and extended
     /// attributes.</summary>
     /// <exception cref="ContainerException">The volume does not exist, or a file cannot be read.</exception>
-    public async Task<TreeSum> PackAsync(
-        string name, string arrival, Stream output, CancellationToken cancellation, bool needsText = false)
+    public async Task<TreeSum> PackAsync(string name, string arrival, Stream output, CancellationToken cancellation)
     {
         Settle(name, arrival);
-        return await WholeTree.PackAsync(PathOf(name), output, cancellation, needsText);
+        return await WholeTree.PackAsync(PathOf(name), output, cancellation);
     }
 
     /// <summary>
@@ -43,10 +42,10 @@ public sealed partial class VolumeStore
 
     /// <summary>Starts to copy the volume while containers write to it. Each pass copies the changes since the previous
     /// one.</summary>
-    public TreePasses ReadInPasses(string name, string arrival, bool needsText = false)
+    public TreePasses ReadInPasses(string name, string arrival)
     {
         Settle(name, arrival);
-        return new TreePasses(PathOf(name)) { NeedsText = needsText };
+        return new TreePasses(PathOf(name));
     }
 
     /// <summary>

@@ -39,7 +39,7 @@ internal static partial class AttributeRecords
         return $"{holder}:{string.Concat(rights)}\n";
     }
 
-    // Other percent signs stay, because agents of earlier releases decode nothing.
+    // Other percent signs stay, because most other readers decode nothing.
     [GeneratedRegex("%(?=25|3D)")]
     private static partial Regex Escape();
 }

@@ -43,8 +43,8 @@ public sealed record TarEntry
 
     public IReadOnlyList<(string Name, byte[] Value)> ExtendedAttributes { get; init; } = [];
 
-    /// <summary>Extended attributes in the format of libarchive. Agents before release 0.3 read no other one
-    /// without loss.</summary>
+    /// <summary>Extended attributes in the format of libarchive. Backups from before release 0.3 have them. A
+    /// writer ignores them.</summary>
     public IReadOnlyList<(string Name, byte[] Value)> EncodedAttributes { get; init; } = [];
 
     /// <summary>Records that a writer adds to the PAX header. A reader does not return them.</summary>

@@ -56,10 +56,6 @@ internal static class TarHeaderWriter
                     $"{entry.DisplayName} has the extended attribute \"{attribute}\"; a tar cannot have a name with =");
             pax.Add(PaxRecords.AttributePrefix + attribute, value);
         }
-        foreach (var (attribute, value) in entry.EncodedAttributes.OrderBy(a => a.Name, StringComparer.Ordinal))
-            pax.Add(
-                PaxRecords.EncodedPrefix + attribute.Replace("=", "%3D"),
-                Encoding.ASCII.GetBytes(Convert.ToBase64String(value)));
         foreach (var (key, value) in entry.FurtherRecords)
             pax.Add(key, value);
         return pax.ToArray();

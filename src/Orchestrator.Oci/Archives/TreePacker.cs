@@ -23,10 +23,6 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
     /// <summary>If true, extended attributes and hard links are written, too, and holes are left out.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>True for a receiver from before release 0.3. It knows no holes, and needs attributes in the format of
-    /// libarchive. A name that is not UTF-8 is an error, because it would change that.</summary>
-    public bool NeedsText { get; init; }
-
     public long Entries { get; private set; }
 
     /// <summary>The total size of all files so far.</summary>
@@ -91,7 +87,7 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
 
     private void WriteFile(SafeFileHandle file, TarEntry entry, FileStatus status)
     {
-        var mayHaveHoles = IsWhole && !NeedsText && status.AllocatedBytes < status.Size;
+        var mayHaveHoles = IsWhole && status.AllocatedBytes < status.Size;
         var ranges = mayHaveHoles ? SparseFile.FindData(file, entry.Size, RangeLimit) : [(0, entry.Size)];
         var (stored, map) = ranges.Sum(range => range.Length) < entry.Size
             ? SparseEntry.Of(entry, ranges) : (entry, []);
@@ -130,9 +126,6 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
         cancellation.ThrowIfCancellationRequested();
         CheckLength(path);
         var name = ByteName.ToBytes(path);
-        if (NeedsText && !(System.Text.Unicode.Utf8.IsValid(name) && System.Text.Unicode.Utf8.IsValid(link)))
-            throw new IOException(
-                $"{ByteName.ToText(path)} has a name that is not UTF-8; upgrade the other node first");
         Entries++;
         return WithAttributes(attributes ?? [], new TarEntry
         {
@@ -144,10 +137,10 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
         });
     }
 
-    private TarEntry WithAttributes(List<(string Name, byte[] Value)> attributes, TarEntry entry)
+    private static TarEntry WithAttributes(List<(string Name, byte[] Value)> attributes, TarEntry entry)
     {
-        if (NeedsText || attributes.Count == 0)
-            return entry with { EncodedAttributes = attributes };
+        if (attributes.Count == 0)
+            return entry;
         return entry with
         {
             ExtendedAttributes = attributes.ConvertAll(each => (AttributeRecords.EncodeName(each.Name), each.Value)),

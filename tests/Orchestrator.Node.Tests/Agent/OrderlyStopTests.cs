@@ -40,16 +40,7 @@ public sealed class OrderlyStopTests
         Assert.True(_machine.Ended.IsCompleted);
     }
 
-    [Fact]
-    public async Task A_shutdown_stops_the_writer_also_with_servers_of_an_earlier_release()
-    {
-        await StopAsync(shutsDown: true, standbyAsks: true, StatusCode.Unimplemented);
-
-        Assert.Equal([PlannedStop.StopMachine], _announced);
-        Assert.True(_machine.Ended.IsCompleted);
-    }
-
-    private async Task StopAsync(bool shutsDown, bool standbyAsks, StatusCode answer = StatusCode.OK)
+    private async Task StopAsync(bool shutsDown, bool standbyAsks)
     {
         await using var lab = await PoolLab.OpenAsync();
         lab.Engine.Volumes.CreatePooled("data");
@@ -61,7 +52,7 @@ public sealed class OrderlyStopTests
         Task AnnounceAsync(PlannedStop stop, CancellationToken limit)
         {
             _announced.Enqueue(stop);
-            return answer == StatusCode.OK ? Task.CompletedTask : throw new RpcException(new Status(answer, ""));
+            return Task.CompletedTask;
         }
 
         var stopping = new OrderlyStop(

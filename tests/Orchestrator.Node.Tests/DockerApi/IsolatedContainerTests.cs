@@ -40,20 +40,6 @@ public sealed class IsolatedContainerTests
         Assert.Equal(0, await RunAsync(lab, (await lab.UseCases.Lifecycle.CreateAsync("client", client)).Id));
     }
 
-    [Fact]
-    public async Task An_agent_that_ignores_the_level_cannot_run_the_stored_container()
-    {
-        await using var lab = await MachineLab.OpenAsync();
-        var id = (await lab.UseCases.Lifecycle.CreateAsync("box", Shell(Isolation.User, "true"))).Id;
-        var bytes = await File.ReadAllBytesAsync($"{lab.Directory}/local/{id}.container", Stop);
-        var stored = LocalRecord.Parser.ParseFrom(bytes).Spec;
-        stored.Container.Isolation = Isolation.None;
-
-        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => lab.UseCases.Lifecycle.CreateAsync("old", stored));
-
-        Assert.Matches("ISOLATION_NEEDS_A_NEWER_AGENT", refusal.Message);
-    }
-
     private static LocalSpec Shell(Isolation level, string script) => new LocalSpec
     {
         Container = new ContainerSpec { Image = "busybox:1", Isolation = level, Command = { "sh", "-ec", script } },

@@ -63,18 +63,7 @@ public sealed class ByteNameTests : IDisposable
     }
 
     [Fact]
-    public async Task An_agent_of_an_earlier_release_gets_no_name_that_it_would_change()
-    {
-        await ShellAsync($"cd from; {OddFiles}");
-
-        var refused = await Assert.ThrowsAsync<ContainerException>(
-            () => WholeTree.PackAsync(From, Stream.Null, Stop, needsText: true));
-
-        Assert.Contains("upgrade the other node first", refused.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Attributes_are_exchanged_with_the_tar_library_of_earlier_releases()
+    public async Task Attributes_in_backups_of_earlier_releases_are_restored()
     {
         const string key = "LIBARCHIVE.xattr.user.mark";
         using var old = new MemoryStream();
@@ -85,14 +74,8 @@ public sealed class ByteNameTests : IDisposable
             }, Stop);
 
         await WholeTree.TakeAsync(To, new MemoryStream(old.ToArray()), Stop);
-        using var again = new MemoryStream();
-        await WholeTree.PackAsync(To, again, Stop, needsText: true);
 
         Assert.Equal([0, 255, 10], ExtendedAttributes.Get(Path.Combine(To, "café"), "user.mark"));
-        await using var reader = new TarReader(new MemoryStream(again.ToArray()));
-        await reader.GetNextEntryAsync(cancellationToken: Stop);
-        var file = (PaxTarEntry)(await reader.GetNextEntryAsync(cancellationToken: Stop))!;
-        Assert.Equal(("./café", "AP8K"), (file.Name, file.ExtendedAttributes[key]));
     }
 
     private async Task ShellAsync(string script) =>
