@@ -23,7 +23,7 @@ public sealed class DailyVerbTests : IAsyncLifetime
         Assert.Contains("web.1 | no database", bad.Error);
         Assert.Contains("version 2 was rolled back to 1", bad.Error);
         Assert.Contains("daily/web still serves, with 1 of 1 replicas", bad.Error);
-        Assert.Contains("daily/web", (await _lab.OrcAsync("status")).Succeeded());
+        Assert.Contains("Everything is fine.", (await _lab.OrcAsync("status")).Succeeded());
 
         (await _lab.OrcAsync("rollback", "daily")).Succeeded();
         var events = await _lab.OrcAsync("events", "daily", "--until", "0s");

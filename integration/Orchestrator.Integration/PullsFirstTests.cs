@@ -51,5 +51,9 @@ public sealed class PullsFirstTests(Lab lab) : LabTest
             command: ["sh", "-c", "mkdir -p /tmp/w && hostname > /tmp/w/index.html && exec httpd -f -p 8000 -h /tmp/w"]
             ports: ["{Port}:8000"]
             stop_signal: SIGKILL
+            deploy:
+              update_config:
+                order: stop-first
+                failure_action: pause
         """;
 }

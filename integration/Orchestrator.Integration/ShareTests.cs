@@ -117,7 +117,9 @@ public sealed class ShareTests : IAsyncLifetime
 
     /// <summary>Runs an image on agent1.</summary>
     private Task ApplyOnOneAsync(string image, params string[] arguments) =>
-        ApplyAsync("one", image, "{placement: {constraints: [node.hostname == agent1]}}", arguments);
+        ApplyAsync(
+            "one", image,
+            "{placement: {constraints: [node.hostname == agent1]}, update_config: {failure_action: pause}}", arguments);
 
     private async Task ApplyAsync(string name, string image, string deploy, params string[] arguments)
     {

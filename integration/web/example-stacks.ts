@@ -22,7 +22,10 @@ export function shopWith(queue: string): object {
   return {
     services: {
       web: site({ host: "shop.example.com" }, 3),
-      worker: serviceOf(`${work}; exit 1`, { environment: { QUEUE: queue } }),
+      worker: serviceOf(`${work}; exit 1`, {
+        environment: { QUEUE: queue },
+        deploy: { update_config: { failure_action: "pause" } },
+      }),
       db: serviceOf("seq 900000 >/data/rows; while sleep 9; do echo checkpoint complete; done", {
         volumes: ["data:/data"],
       }),
