@@ -8,9 +8,11 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 bin=${ORC_BIN:-$root/out/bin}
 verb=$1 version=$2 dir=$3
 archive=$root/integration/stored/$version.tar.gz
-disk=$dir/disks/server1/root
-registry=10.99.0.254:5000
 kept_comment='Only the kept text has this comment.'
+unshared_files='replicas of queue/files lack or share'
+empty_secret='secret blank of stack safe is empty'
+# shellcheck source=integration/stored-lab.sh
+. "$root/integration/stored-lab.sh"
 
 # From 0.3.0 on, the data is that of a server and two workers: agent1 owns a volume whose standby is agent2.
 case $version in
@@ -24,59 +26,11 @@ case $version in
   0.4.0) first_day=2026-12-29 ;;
   0.5.0) first_day=2026-12-31 ;;
   0.6.0) first_day=2027-01-02 ;;
+  0.7.0) first_day=2027-01-05 ;;
 esac
-day() { date -ud "$first_day + $1 days" +%F; } # NUMBER
 
-lab() { "$root/integration/lab.sh" "$1" "$dir" "${@:2}"; }
 gitea() { "$root/integration/gitea.sh" "$1" "$dir" "${@:2}"; }
 is_from() { [ "$(printf '%s\n' "$1" "$version" | sort -V | head -n 1)" = "$1" ]; } # VERSION
-fail() { echo "stored data: $*" >&2; exit 1; }
-
-# The programs run at a fixed date, because the recorded certificates would otherwise expire.
-set_date() { # DATE
-  local offset
-  printf -v offset %+d $(($(date -d "$1" +%s) - $(date +%s)))
-  at_date=(env -C /srv FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0
-    "LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1)" "FAKETIME=$offset")
-}
-orc() { lab run server1 "${at_date[@]}" "$bin/orc" "$@" </dev/null; }
-start() { # HOST ARGS of orcd...
-  "$root/integration/lab.sh" run "$dir" "$1" "${at_date[@]}" "$bin/orcd" "${@:2}" --insecure-registry $registry \
-    </dev/null >>"$dir/$1/log" 2>&1 &
-  echo $! >"$dir/$1/pid"
-  disown
-}
-start_node() { start "$@" --run-dir "$dir/$1/run" --cgroup-parent "$(cat "$dir/prefix")-$1"; } # HOST ARGS of orcd...
-start_server() { start server1 server --advertise 10.99.0.1; }
-start_worker() { start_node "$1" agent --join 10.99.0.1:4600 --pool-size 256M "${@:2}"; } # HOST FLAGS...
-join() { start_worker "$1" --token "$(orc cluster info --tokens -o json | grep -oP 'agentToken": *"\K[^"]+')"; } # HOST
-expect() { # PATTERN ARGS of orc...
-  local deadline=$((SECONDS + 60)) said
-  until said=$(orc "${@:2}" 2>&1) && [[ $said =~ $1 ]]; do
-    [ $SECONDS -lt $deadline ] || fail "orc ${*:2}: expected $1, found: $said"
-    sleep 0.2
-  done
-}
-
-# The service borrows the machine's busybox, so that the recorded image is small.
-apply() { # EDITION
-  cat >"$disk/srv/compose.yaml" <<END
-name: shop
-services:
-  db:
-    image: $registry/text:1
-    command: [/busybox, sleep, "100000"]
-    stop_signal: SIGKILL
-    environment: {EDITION: $1}
-    volumes: ["data:/data", "/bin/busybox:/busybox:ro"]
-    secrets: [password]
-    configs: [motd]
-volumes: {data: }
-secrets: {password: {file: ./password}}
-configs: {motd: {content: "config "}}
-END
-  orc apply -f compose.yaml
-}
 
 apply_standby() {
   cat >"$disk/srv/bank.yaml" <<END
@@ -107,7 +61,7 @@ write_copied() { # TEXT
 # The first text is from an earlier day, so that its snapshot stays.
 record_standby() {
   set_date "$(day 0)"
-  start_server
+  start_server server1
   expect leader cluster info
   join agent1
   expect NODE_READY node ls -o json
@@ -116,7 +70,7 @@ record_standby() {
   write_copied earlier
   lab blackout
   set_date "$(day 2)"
-  start_server
+  start_server server1
   start_worker agent1
   start_worker agent2
   write_copied latest
@@ -219,7 +173,8 @@ record_renames() {
 # The certificate has the date of the programs, which curl does not share.
 call() { # METHOD BODY
   local header=$dir/header
-  echo "authorization: Bearer $(orc token create "script-$verb" --role notes=deployer --ttl 1h)" >"$header"
+  [ -e "$header" ] || echo "authorization: Bearer $(
+    orc token create "script-$verb" --role notes=deployer --role memo=deployer --ttl 1h)" >"$header"
   lab run client curl -fsS --insecure --retry 30 --retry-delay 1 --retry-all-errors -H "@$header" \
     "https://10.99.0.1:4603/v1/Api/$1" -d "$2"
 }
@@ -280,47 +235,148 @@ record_pause_and_question() {
   apply_queue second 2 --detach
   expect_worker 1 second
   orc rollout pause queue/worker
-  expect_question
+  expect_question "$unshared_files"
 }
-expect_question() {
-  local said
-  said=$(orc doctor 2>&1) || true
-  [[ $said = *"replicas of queue/files lack or share"* ]] || fail "expected an open question, found: $said"
+
+# The replicas have a port, because most of the recommended defaults concern only services with clients.
+site_text() { # STACK PORT EDITION [DEFAULTS]
+  cat <<END
+name: $1
+${4:+x-orc-defaults: $4}
+services:
+  web:
+    image: $registry/text:1
+    command: [/busybox, httpd, -f, -p, "80", -h, /]
+    stop_signal: SIGKILL
+    environment: {EDITION: $3}
+    ports: ["$2:80"]
+    volumes: ["/bin/busybox:/busybox:ro"]
+END
+}
+apply_site() { site_text "$@" >"$disk/srv/$1.yaml"; orc apply -f "$1.yaml"; } # STACK PORT EDITION [DEFAULTS]
+defaults_of() { orc service ls -o json | jq -c --arg id "$1/web" '.[] | select(.id == $id).spec.update.defaultKeys'; }
+expect_defaults() { # STACK classic|recommended
+  local found wanted='["order","parallelism","failure_action"]'
+  [ "$2" = recommended ] || wanted=null
+  found=$(defaults_of "$1")
+  [ "$found" = "$wanted" ] || fail "the default keys of $1: expected $wanted, found: $found"
+}
+
+# Release 0.7.0 has two sets of defaults, which the cluster, a file or a kept text can choose.
+record_defaults() {
+  local compose="# $kept_comment
+x-orc-defaults: none
+services: {web: {image: '$registry/pause:1', command: [/pause], stop_signal: SIGKILL}}"
+  orc cluster set defaults=2027
+  apply_site inherited 8081 first
+  apply_site classic 8082 first none
+  apply_site classic 8082 second none
+  call ApplyCompose "$(jq -n --arg compose "$compose" \
+    '{stack: "memo", compose: $compose, wait: true, mustBeKept: true}')" |
+    grep -q VERDICT_STATE_UP || fail "the text with the classic defaults is not applied"
+  orc cluster set defaults=none
+  apply_site chosen 8083 first 2027
+  expect_recorded_defaults
+}
+expect_recorded_defaults() {
+  expect_defaults inherited recommended
+  expect_defaults chosen recommended
+  expect_defaults classic classic
+  expect_defaults memo classic
+}
+
+apply_safe() { # EDITION
+  cat >"$disk/srv/safe.yaml" <<END
+name: safe
+services:
+  db:
+    {$(waiting), environment: {EDITION: $1}, secrets: [key, blank],
+     x-orc-secret-environment: {KEY: 'key={{secret "key"}}'}}
+secrets: {key: {x-orc-generate: true}, blank: {file: ./blank}}
+END
+  orc apply -f safe.yaml
+}
+read_key() { orc exec safe/db.1 /busybox cat /run/secrets/key; }
+expect_key() { # EDITION FILE
+  local key
+  key=$(<"$disk/srv/$2")
+  [ ${#key} -eq 32 ] || fail "$2 has no generated value: $key"
+  expect "^$1 $key key=$key\$" exec safe/db.1 /busybox sh -c 'echo $EDITION $(/busybox cat /run/secrets/key) $KEY'
+}
+
+# The empty secret is a question, which a script leaves open.
+record_generated() {
+  : >"$disk/srv/blank"
+  apply_safe first
+  read_key >"$disk/srv/first-key"
+  orc secret rotate safe/key
+  read_key >"$disk/srv/rotated-key"
+  ! cmp -s "$disk/srv/first-key" "$disk/srv/rotated-key" || fail "the rotation has kept the value"
+  expect_key first rotated-key
+  expect_question "$empty_secret"
+}
+
+write_ledger() { # TEXT
+  local service
+  for service in rows notes; do orc exec "ledger/$service.1" /busybox sh -c "printf $1-$service >/data/file"; done
+}
+expect_ledger() { # TEXT
+  local service
+  for service in rows notes; do expect "^$1-$service\$" exec "ledger/$service.1" /busybox cat /data/file; done
+}
+
+# The volumes are on two nodes, and their incremental backups show one moment. Each backup has a catalog of its files.
+record_stack_backup() {
+  local volume
+  cat >"$disk/srv/ledger.yaml" <<END
+name: ledger
+services:
+  rows: {$(waiting rows:/data), deploy: {placement: {constraints: [node.hostname == agent1]}}}
+  notes: {$(waiting notes:/data), deploy: {placement: {constraints: [node.hostname == agent2]}}}
+volumes: {rows: , notes: }
+END
+  orc apply -f ledger.yaml
+  write_ledger saved
+  # This volume keeps its whole backups, so that the record has both kinds.
+  orc volume backup schedule archive_papers /srv/everything --at yearly --password-file password
+  orc cluster backup schedule /srv/everything --all --incremental --at yearly --password-file password
+  orc cluster backup now
+  for volume in "$disk"/srv/everything/restic/volume-ledger_{rows,notes}*; do
+    [[ $(restic -r "$volume" -p "$disk/srv/password" --no-cache --no-lock ls latest) = *volume.index* ]] ||
+      fail "the backup in $volume has no catalog"
+  done
+  write_ledger later
 }
 
 record() {
   local host places=(server1/root/{srv,var/lib/orchestrator} agent{1,2}/root/var/lib/orchestrator)
-  printf 'image ' >"$dir/text"
-  printf 'a test secret' >"$disk/srv/password"
-  tar -C "$dir" -cf "$dir/text.tar" text
-  lab push text:1 "$dir/text.tar"
+  push_text_image
   if [ $workers -gt 0 ]; then record_standby; else set_date "$(day 2)"; start_node server1 dev; fi
   expect NODE_READY node ls -o json
-  apply first
-  apply second
-  orc exec shop/db.1 /busybox sh -c 'printf "volume " >/data/file'
+  record_shop
   if is_from 0.4.0; then record_source; record_preview; record_incremental; record_sleep; fi
   if is_from 0.5.0; then record_renames; record_text; record_variables; record_everything; fi
   if is_from 0.6.0; then record_index; record_pause_and_question; fi
+  if is_from 0.7.0; then record_defaults; record_generated; record_stack_backup; fi
   [ "$version" = 0.1.0 ] || orc cluster backup cluster.backup --password-file password
   # Free blocks of a pool would make the archive large.
   for host in $(seq -f 'agent%g' $workers); do lab run "$host" fstrim /var/lib/orchestrator/volumes/.pool; done
   lab blackout
   [ $workers -gt 0 ] || places=(srv var/lib/orchestrator)
-  tar -C "$archive_root" --xattrs --xattrs-include='*' --numeric-owner --sparse -czf "$archive" "${places[@]}"
+  pack "$archive" "$archive_root" "${places[@]}"
 }
 
 check() {
-  local show=(exec shop/db.1 /busybox sh -c 'echo $EDITION $(/busybox cat /text /data/file /motd /run/secrets/*)')
   set_date "$(day 3)"
-  tar -C "$archive_root" --xattrs --xattrs-include='*' --numeric-owner -xzf "$archive"
+  unpack "$archive" "$archive_root"
   if [ $workers -gt 0 ]; then check_standby; else start_node server1 dev; fi
-  expect '^second image volume config a test secret$' "${show[@]}"
+  expect_shop second
   orc rollout undo shop/db --to 1
-  expect '^first image volume config a test secret$' "${show[@]}"
+  expect_shop first
   if is_from 0.4.0; then check_sleep; check_preview; check_incremental; check_source; fi
   if is_from 0.5.0; then check_renames; check_text; expect GREETING git variables ls site; check_everything; fi
-  if is_from 0.6.0; then check_index; check_pause; expect_question; fi
+  if is_from 0.6.0; then check_index; check_pause; expect_question "$unshared_files"; fi
+  if is_from 0.7.0; then check_defaults; check_generated; check_stack_backup; fi
   [ "$version" = 0.1.0 ] || check_backup cluster.backup new
   if is_from 0.5.0; then check_backup /srv/everything newer; fi
   echo "the data is whole"
@@ -328,7 +384,7 @@ check() {
 
 # The standby is read while the owner is off, because the owner would replace a copy that does not open.
 check_standby() {
-  start_server
+  start_server server1
   start_worker agent2
   expect 'agent2, [^(]+ behind' volume ls
   expect_snapshot agent2 0s latest
@@ -410,6 +466,47 @@ check_pause() {
   expect '"held": *true' service ls -o json
   orc rollout abort queue/worker
   expect_worker 1 first
+}
+
+replicas_of() { orc ps "$1" -o json | jq -r '.[] | select(.desired != "DESIRED_SHUTDOWN").id'; } # STACK
+expect_edition() { expect "^$2\$" exec "$1/web.1" /busybox sh -c 'echo $EDITION'; } # STACK EDITION
+
+# A stored spec with the classic defaults must still serve for a rollback, and for an export that can be applied.
+check_defaults() {
+  local found
+  expect_recorded_defaults
+  found=$(call ExportStack '{"stack": "memo", "withText": true}' | jq -r .text.compose)
+  [[ $found = *"$kept_comment"* ]] || fail "the kept text of memo: expected its comment, found: $found"
+  expect_edition classic second
+  orc rollback classic/
+  expect_edition classic first
+  found=$(replicas_of classic)
+  orc stack export classic >"$disk/srv/exported.yaml"
+  orc apply -f exported.yaml
+  [ "$(replicas_of classic)" = "${found:?}" ] || fail "the export of classic has replaced its replica"
+}
+
+# A new replica gets the stored value, and a rollback gets the one from before the rotation.
+check_generated() {
+  expect_question "$empty_secret"
+  expect_key first rotated-key
+  orc rollback safe/
+  expect_key first first-key
+  apply_safe second
+  expect_key second first-key
+}
+
+# The next backup builds on the catalogs. The recorded moment must stay whole beside it.
+check_stack_backup() {
+  local plan
+  expect_ledger later
+  orc volume backup now ledger_rows
+  plan=$(orc cluster restore ledger --replace --at "$(day 2)T12:00:00Z" 2>&1) || fail "ledger is not restored: $plan"
+  [ "$(grep -oP 'will restore volume ledger_.* backup of \K.*' <<<"$plan" | uniq -c | awk '{ print $1 }')" = 2 ] ||
+    fail "the backups of ledger: expected two of one moment, found: $plan"
+  expect_ledger saved
+  orc volume backup restore ledger_rows --stop
+  expect '^later-rows$' exec ledger/rows.1 /busybox cat /data/file
 }
 
 check_backup() { # BACKUP DATA-DIRECTORY

@@ -10,7 +10,7 @@ public sealed class StoredDataTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public Task The_data_of_the_last_release_opens_whole() => CheckAsync("0.6.0");
+    public Task The_data_of_the_last_release_opens_whole() => CheckAsync("stored-data.sh", "0.7.0");
 
     [Theory, AfterGate]
     [InlineData("0.1.0")]
@@ -18,14 +18,19 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("0.3.0")]
     [InlineData("0.4.0")]
     [InlineData("0.5.0")]
+    [InlineData("0.6.0")]
     public Task A_service_of_a_release_returns_with_its_image_volume_secret_and_history(string release) =>
-        CheckAsync(release);
+        CheckAsync("stored-data.sh", release);
 
-    private async Task CheckAsync(string release)
+    [Fact, AfterGate]
+    public Task Three_servers_with_the_entries_of_three_releases_reach_one_state_and_stay_members() =>
+        CheckAsync("stored-servers.sh");
+
+    private async Task CheckAsync(string name, params string[] arguments)
     {
         Lab.NeedsRoot();
-        var script = Path.Combine(SourceTree.Root, "integration/stored-data.sh");
-        var result = await TestCommands.RunAsync(script, ["check", release, _lab.Directory]);
+        var script = Path.Combine(SourceTree.Root, "integration", name);
+        var result = await TestCommands.RunAsync(script, ["check", .. arguments, _lab.Directory]);
         Assert.EndsWith("the data is whole\n", result.Succeeded(), StringComparison.Ordinal);
     }
 }
