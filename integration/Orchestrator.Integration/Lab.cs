@@ -26,9 +26,6 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The directory of the programs that the next commands start. Null means those of this release.</summary>
     public string? Programs { get; set; }
 
-    /// <summary>The flags for the timers of the servers that start next. A test that sets them says why.</summary>
-    public string Timers { get; set; } = "";
-
     public string Directory { get; private set; } = $"/tmp/orc-lab-{Guid.NewGuid():N}"[..21];
 
     /// <summary>The only directory of the lab that orc sees.</summary>
@@ -90,9 +87,6 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The path of lab.sh.</summary>
     public static string Script => Path.Combine(SourceTree.Root, "integration/lab.sh");
 
-    /// <summary>The path of machine.sh, which runs a single machine.</summary>
-    public static string MachineScript => Path.Combine(SourceTree.Root, "integration/machine.sh");
-
     /// <summary>Returns the path of a script in scripts/.</summary>
     public static string Tool(string name) => Path.Combine(SourceTree.Root, "scripts", name);
 
@@ -104,7 +98,6 @@ public sealed class Lab : IAsyncLifetime
             ["ORC_CLI"] = Program("orc"),
             ["ORC_LAB_OWN_FILES"] = "1",
             ["ORC_LAB_OWN_PROGRAMS"] = OwnPrograms ? "1" : "",
-            ["ORC_LAB_SERVER_FLAGS"] = Timers,
             ["ORC_LAB_SOPS"] = "1",
         });
 

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Xunit;
 
 namespace Orchestrator.Integration;
@@ -13,8 +14,7 @@ namespace Orchestrator.Integration;
 public sealed class UpgradeCommandTests : IAsyncLifetime
 {
     private const int Port = 8141;
-    private const string SecondRelease = "cd175a1b", ThirdRelease = "80023c7f", FourthRelease = "1ee0eba8";
-    private const string FifthRelease = "6e97763e", LastRelease = "26a03c41";
+    private const string Busybox = $"{Lab.Registry}/busybox:1";
 
     // An upgrade must keep nodes up although their agents restart, which only the timers that ship can show.
     private readonly Lab _lab = new() { WorkerCount = 4, OwnPrograms = true };
@@ -58,114 +58,137 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_second_release_is_upgraded_without_a_restart_and_its_directories_become_volumes()
+    public async Task The_last_release_is_upgraded_under_requests_and_can_go_back_before_the_last_server()
     {
-        await StartReleaseAsync(SecondRelease);
-        (await _lab.ApplyAsync($$"""
-            name: upgraded
-            services:
-              db: {image: "{{Lab.Registry}}/busybox:1", command: [sleep, "9999"], volumes: ["/srv/db:/data"]}
-            """)).Succeeded();
-        (await _lab.OrcAsync("exec", "upgraded/db", "sh", "-c", "echo row >/data/table")).Succeeded();
-        var before = await StartedAsync();
-
-        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
-
-        Assert.Equal(before, await StartedAsync());
-        await Wait.UntilAsync("the record of the directory", async () =>
-            (await _lab.OrcAsync("volume", "ls")).Output.Contains("/srv/db", StringComparison.Ordinal));
-        var from = await _lab.HostnameAsync(Lab.Text((await _lab.RunningAsync("upgraded")).Single(), "nodeId"));
-        (await _lab.OrcAsync("volume", "move", "/srv/db", Lab.Agents.First(a => a != from), "--stop")).Succeeded();
-        await Wait.UntilAsync("the moved data", async () =>
-            (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Output == "row\n");
-    }
-
-    [Theory]
-    [InlineData(ThirdRelease)]
-    [InlineData(FourthRelease)]
-    [InlineData(FifthRelease)]
-    [InlineData(LastRelease)]
-    public async Task A_release_is_upgraded_without_a_restart_and_its_data_has_an_identity(string release)
-    {
-        await StartReleaseAsync(release);
-        var config = Directory.CreateDirectory(Path.Combine(_lab.Laptop, "config")).FullName;
-        File.WriteAllText(Path.Combine(config, "settings"), "sent\n");
-        (await _lab.ApplyAsync(Data)).Succeeded();
-        (await _lab.OrcAsync("exec", "upgraded/db", "sh", "-c", "echo row >/data/table")).Succeeded();
-        (await _lab.OrcAsync("exec", "upgraded/app", "sh", "-c", "echo own | tee /data/a >/config/b")).Succeeded();
-        await Wait.UntilAsync("the first copy", async () =>
-            (await _lab.OrcListAsync("volume", "ls")).Any(volume => volume!["standby"]?["lagMs"] is not null));
-        var before = await StartedAsync();
-
-        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
-
-        // Only the orc of this release shows identities.
-        _lab.Programs = null;
-        await Wait.UntilAsync("the identities", async () => (await _lab.OrcListAsync("volume", "ls"))
-            .Where(volume => volume!["copy"]!["identity"]?["id"]?.ToString() is { Length: > 0 })
-            .Select(volume => Lab.Text(volume!, "name")).ToHashSet()
-            .SetEquals([config, "upgraded_copied", "upgraded_plain"]));
-        (await _lab.ApplyAsync((await _lab.OrcAsync("stack", "export", "upgraded")).Succeeded())).Succeeded();
-        (await _lab.ApplyAsync(Data)).Succeeded();
-        Assert.Equal(before, await StartedAsync());
-        Assert.Equal("row\n", (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Succeeded());
-        var files = await _lab.OrcAsync("exec", "upgraded/app", "cat", "/data/a", "/config/b", "/config/settings");
-        Assert.Equal("own\nown\nsent\n", files.Succeeded());
-    }
-
-    [Fact]
-    public async Task The_last_release_is_upgraded_under_requests_with_a_source_a_preview_a_standby_and_backups()
-    {
-        await StartReleaseAsync(LastRelease);
+        Lab.NeedsRoot();
+        TestCommands.SetLimit(TimeSpan.FromMinutes(30));
+        var released = (await TestCommands.RunAsync(Lab.Tool("tools/release.sh"), ["last", "--single-files"]))
+            .Succeeded().Trim();
+        _lab.Programs = released;
+        await _lab.InitializeAsync();
         await using var git = await GiteaRepository.StartAsync(_lab, "site");
         var shop = new UpgradedShop(_lab, git);
         await shop.OpenAsync();
-        var before = await Task.WhenAll(UpgradedShop.Stacks.Select(StartedAsync));
+        (await _lab.ApplyAsync(Web)).Succeeded();
+        (await _lab.OrcOnAsync("agent1", "run", "-d", "--name", "own", Busybox, "sleep", "9999")).Succeeded();
+        var before = await AllStartedAsync();
         var requests = await Task.WhenAll(
-            Lab.Agents.Select(agent => RequestLoop.StartAsync(_lab, Lab.Url(agent, UpgradedShop.Port))));
-
-        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
+            Lab.Agents.Select(agent => RequestLoop.StartAsync(_lab, Lab.Url(agent, UpgradedShop.Port)))
+                .Append(RequestLoop.StartAsync(_lab, Lab.Url("agent4", Port))));
+        // The manual tells users to install the new orc first.
         _lab.Programs = null;
+        var last = await PackAsync("last", path => File.ReadAllBytes(Path.Combine(released, Path.GetFileName(path))));
+        var next = await PackAsync("next", File.ReadAllBytes);
+        var (oldLevel, oldVersions) = (Lab.Text(await AwaitEqualServersAsync(), "formatLevel"), await VersionsAsync());
+
+        await UpgradeAllServersButOneAsync(next);
         await shop.RepeatUnchangedAsync();
+        Assert.Equal(oldLevel, Lab.Text(await AwaitEqualServersAsync(), "formatLevel"));
+        (await UpgradeAsync(last, "3m")).Succeeded();
+        await AwaitEqualServersAsync();
+        Assert.Equal(oldVersions, await VersionsAsync());
+        _lab.Report("all machines are back at the last release");
+
+        (await UpgradeAsync(next, "3m")).Succeeded();
+        Assert.Empty((await VersionsAsync()).Intersect(oldVersions));
+        await Wait.UntilAsync("the next format level", async () =>
+            Lab.Text(await AwaitEqualServersAsync(), "formatLevel") != oldLevel);
+        await shop.RepeatUnchangedAsync();
+        await AssertNextApplyBringsDefaultsAsync();
 
         await Task.WhenAll(requests.Select(loop => loop.AssertNoneFailedAsync()));
-        Assert.All(before, Assert.NotEmpty);
-        Assert.Equal(before, await Task.WhenAll(UpgradedShop.Stacks.Select(StartedAsync)));
+        Assert.Equal(before, await AllStartedAsync());
         await shop.AssertCommitsArriveAsync();
         await shop.AssertDataIsWholeAsync();
+        await AssertNoServerHasDivergedAsync();
     }
-
-    private static string Data => $$"""
-        name: upgraded
-        services:
-          db: {image: "{{Lab.Registry}}/busybox:1", command: [sleep, "9999"], volumes: ["copied:/data"]}
-          app:
-            image: {{Lab.Registry}}/busybox:1
-            command: [sleep, "9999"]
-            volumes: ["plain:/data", "./config:/config"]
-        volumes:
-          copied: {x-orc-standby: true}
-          plain: {}
-        """;
 
     private static string Web => $$"""
         name: upgraded
         services:
           web:
-            image: {{Lab.Registry}}/busybox:1
+            image: {{Busybox}}
             command: ["sh", "-c", "mkdir -p /tmp/w && hostname > /tmp/w/index.html && exec httpd -f -p 8000 -h /tmp/w"]
             init: true
             ports: ["{{Port}}:8000"]
             deploy: { replicas: 8 }
         """;
 
-    private async Task StartReleaseAsync(string commit)
+    /// <summary>Lets the upgrade fail at the leader, which is the last server. That server then hands over to an
+    /// upgraded one, so that each release applies entries of the other.</summary>
+    private async Task UpgradeAllServersButOneAsync(string archive)
     {
-        Lab.NeedsRoot();
-        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("tools/release.sh"), [commit, "--single-files"]))
-            .Succeeded().Trim();
-        await _lab.InitializeAsync();
+        var leader = await _lab.LeaderAsync();
+        var restart = Path.Combine(_lab.Directory, leader, "restart");
+        var script = await File.ReadAllTextAsync(restart);
+        await File.WriteAllTextAsync(restart, "#!/bin/sh\nexit 1\n");
+        var stopped = await UpgradeAsync(archive, "3m");
+        await File.WriteAllTextAsync(restart, script);
+        _lab.Report(stopped.Output + stopped.Error);
+        Assert.Equal(1, stopped.ExitCode);
+        Assert.Contains($"{leader} has its old programs again", stopped.Error, StringComparison.Ordinal);
+        Assert.Contains("3 of 7 machines were upgraded", stopped.Error, StringComparison.Ordinal);
+
+        (await _lab.ScriptAsync("stop", leader)).Succeeded();
+        await Wait.UntilAsync("another leader", async () => (await _lab.OrcAsync("node", "ls")).ExitCode == 0);
+        (await _lab.ScriptAsync("start", leader)).Succeeded();
+        await AwaitEqualServersAsync();
+        Assert.NotEqual(leader, await _lab.LeaderAsync());
+        (await _lab.OrcAsync("network", "create", "between")).Succeeded();
     }
+
+    // A cluster that a script made with release 0.7.0 has the classic defaults.
+    private async Task AssertNextApplyBringsDefaultsAsync()
+    {
+        async Task<string?> OrderAsync() => (await _lab.OrcListAsync("service", "ls"))
+            .Single(service => Lab.Text(service!, "id") == "upgraded/web")!["spec"]!["update"]?["order"]?.ToString();
+
+        Assert.Null(await OrderAsync());
+        (await _lab.ApplyAsync(Web)).Succeeded();
+        Assert.Equal("START_FIRST", await OrderAsync());
+        (await _lab.ApplyAsync((await _lab.OrcAsync("stack", "export", "upgraded")).Succeeded())).Succeeded();
+        Assert.Equal("START_FIRST", await OrderAsync());
+    }
+
+    // A server whose state differs joins again, and then looks like the others.
+    private async Task AssertNoServerHasDivergedAsync()
+    {
+        await AwaitEqualServersAsync();
+        Assert.All(Lab.Servers, server => Assert.DoesNotContain(
+            "differs from the leader", File.ReadAllText(Path.Combine(_lab.Directory, server, "log")),
+            StringComparison.Ordinal));
+    }
+
+    /// <summary>Waits until all servers have one state and know a leader, and returns the answer of one.</summary>
+    private async Task<JsonNode> AwaitEqualServersAsync()
+    {
+        JsonNode?[] answers = [];
+        await Wait.UntilAsync("all servers to have the same state", async () =>
+        {
+            answers = await Task.WhenAll(Lab.Servers.Select(AskAsync));
+            return answers.All(answer => answer is not null && Lab.Text(answer, "leaderId").Length > 0)
+                && answers.DistinctBy(answer => $"{answer!["revision"]} {answer["digest"]}").Count() == 1;
+        });
+        return answers[0]!;
+    }
+
+    /// <summary>Returns what a single server says about the cluster, or null if it does not answer.</summary>
+    private async Task<JsonNode?> AskAsync(string server)
+    {
+        var context = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(_lab.Directory, "admin.json")))!;
+        context["servers"] = new JsonArray($"{Lab.Address(server)}:4600");
+        var file = Path.Combine(_lab.Laptop, $"only-{server}.json");
+        await File.WriteAllTextAsync(file, context.ToJsonString());
+        var info = await _lab.OrcAsync("--context", file, "cluster", "info", "-o", "json");
+        return info.ExitCode == 0 ? JsonNode.Parse(info.Output) : null;
+    }
+
+    /// <summary>Returns the versions that the running servers and agents report.</summary>
+    private async Task<HashSet<string>> VersionsAsync() =>
+    [
+        .. (await Task.WhenAll(Lab.Servers.Select(AskAsync))).Select(answer => Lab.Text(answer!, "version")),
+        .. (await _lab.OrcListAsync("node", "ls")).Select(node => Lab.Text(node!["description"]!, "version")),
+    ];
 
     private async Task<CommandResult> UpgradeAsync(string archive, string timeout, params string[] more)
     {
@@ -192,6 +215,14 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     private bool RunsNew(string host) =>
         new FileInfo(Path.Combine(_lab.Directory, host, "bin/orcd")).Length
         == new FileInfo(Lab.Program("orcd")).Length + "new"u8.Length;
+
+    private async Task<HashSet<string>> AllStartedAsync()
+    {
+        var stacks = await Task.WhenAll(UpgradedShop.Stacks.Append("upgraded").Select(StartedAsync));
+        Assert.All(stacks, Assert.NotEmpty);
+        var own = await _lab.OrcOnAsync("agent1", "inspect", "-f", "{{.State.Pid}} {{.State.StartedAt}}", "own");
+        return [.. stacks.SelectMany(started => started), own.Succeeded()];
+    }
 
     // The start time shows that a container was not restarted.
     private async Task<HashSet<string>> StartedAsync(string stack = "upgraded") =>

@@ -69,12 +69,7 @@ fetch_for_parts() {
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&
         scripts/images.sh dnf guarded && scripts/conda.sh && scripts/conda.sh release &&
-        scripts/images.sh nginx postgres tutorial && scripts/tools/release.sh 90d4c25 >/dev/null &&
-        scripts/tools/release.sh cd175a1b --single-files >/dev/null &&
-        scripts/tools/release.sh 80023c7f --single-files >/dev/null &&
-        scripts/tools/release.sh 1ee0eba8 --single-files >/dev/null &&
-        scripts/tools/release.sh 6e97763e --single-files >/dev/null &&
-        scripts/tools/release.sh 26a03c41 --single-files >/dev/null ;;
+        scripts/images.sh nginx postgres tutorial && scripts/tools/release.sh last --single-files >/dev/null ;;
     esac || return
   done
 }

@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
-# Builds the programs of an earlier release from the repository's history, and prints their directory. The tests of
-# upgrades use these programs. They are built only once. orc and orcd need the .NET runtime, because compiling them
-# ahead of time would take minutes.
-#   scripts/tools/release.sh COMMIT [--single-files]
+# Builds the programs of an earlier release from the repository's history, and prints their directory. The test of
+# upgrades and the records of stored data use these programs. They are built only once. orc and orcd need the .NET
+# runtime, because compiling them ahead of time would take minutes.
+#   scripts/tools/release.sh COMMIT|last [--single-files]
 # With --single-files, each program is one file, so that `orc upgrade` can replace it. orc then contains the runtime.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-commit=$(git rev-parse --verify --quiet "${1:?usage: release.sh COMMIT}^{commit}") || {
-  echo "release.sh: the commit $1 is not in the history of this clone; run: git fetch --unshallow" >&2
+. scripts/releases.sh
+name=${1:?usage: release.sh COMMIT|last}
+[ "$name" != last ] || name=$last_release
+commit=$(git rev-parse --verify --quiet "$name^{commit}") || {
+  echo "release.sh: the commit $name is not in the history of this clone; run: git fetch --unshallow" >&2
   exit 1
 }
 . scripts/sdk.sh
