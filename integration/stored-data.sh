@@ -471,7 +471,8 @@ check_pause() {
 replicas_of() { orc ps "$1" -o json | jq -r '.[] | select(.desired != "DESIRED_SHUTDOWN").id'; } # STACK
 expect_edition() { expect "^$2\$" exec "$1/web.1" /busybox sh -c 'echo $EDITION'; } # STACK EDITION
 
-# A stored spec with the classic defaults must still serve for a rollback, and for an export that can be applied.
+# A stored spec with the classic defaults must still serve for a rollback, and for an export that can be applied. The
+# next apply of a plain file brings the recommended ones, although the cluster has stored its choice against them.
 check_defaults() {
   local found
   expect_recorded_defaults
@@ -483,7 +484,9 @@ check_defaults() {
   found=$(replicas_of classic)
   orc stack export classic >"$disk/srv/exported.yaml"
   orc apply -f exported.yaml
-  [ "$(replicas_of classic)" = "${found:?}" ] || fail "the export of classic has replaced its replica"
+  apply_site classic 8082 first
+  expect_defaults classic recommended
+  [ "$(replicas_of classic)" = "${found:?}" ] || fail "an unchanged apply of classic has replaced its replica"
 }
 
 # A new replica gets the stored value, and a rollback gets the one from before the rotation.
