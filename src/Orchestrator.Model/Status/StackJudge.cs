@@ -50,7 +50,8 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
                 ? progress with { Detail = OverlapAdvice.AddTo(progress.Detail, service) } : progress;
         return failed with
         {
-            Causes = [.. failed.Causes.Select(Explain)], Services = [.. failed.Services.Select(Explain)],
+            Causes = [.. failed.Causes.Select(Explain)],
+            Services = [.. failed.Services.Select(Explain)],
         };
     }
 
