@@ -7,7 +7,6 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
-using Orchestrator.Model.Specs;
 using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Stacks;

@@ -8,7 +8,6 @@ using Orchestrator.Model.Changes;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Status;
 
