@@ -8,7 +8,7 @@ namespace Orchestrator.Simulation;
 
 /// <summary>Runs the tests, or simulations if the first argument is "sim". "--seeds N [--first S]" runs many seeds, of
 /// all stories unless it has a first one. "--seed S [--bug NAME]" prints the trace of one. "--with" adds a server that
-/// uses the Orchestrator.Model.dll of an earlier release. "--record" writes the log and that server's digests to a
+/// uses the Orchestrator.Model.dll of the last release. "--record" writes the log and that server's digests to a
 /// file.</summary>
 internal static class Program
 {
@@ -25,11 +25,11 @@ internal static class Program
         ["sim", "--seeds", var count] => RunAll(FirstSeed.New(), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--mix", var offset] =>
             RunAll(ulong.Parse(offset, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
-        ["sim", "--list", .. var l] => Report([.. l.Select(ulong.Parse)], () => new Rules()), // TEMP
         ["sim", "--seeds", var count, "--first", var first] => Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
-        ["sim", "--seeds", var count, "--first", var first, "--with", var model] =>
-            Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture), () =>
-                new MixedRules(new EarlierRelease(model))),
+        ["sim", "--seeds", var count, "--mix", var offset, "--with", var model] => Report(
+            Stories.Mix(
+                ulong.Parse(offset, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
+            () => new MixedRules(new EarlierRelease(model))),
         ["sim", "--seed", var seed, "--with", var model, "--record", var path] =>
             Record(ulong.Parse(seed, CultureInfo.InvariantCulture), new EarlierRelease(model), path),
         _ => Xunit.Runner.InProc.SystemConsole.ConsoleRunner.Run(args).GetAwaiter().GetResult(),

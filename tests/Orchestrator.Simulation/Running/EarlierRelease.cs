@@ -3,40 +3,46 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Running;
 
-/// <summary>Applies the log with the Orchestrator.Model.dll of an earlier release, as a server of that release
-/// would.</summary>
+/// <summary>Applies the log with the Orchestrator.Model.dll of the last release, as one of its servers would.</summary>
 internal sealed class EarlierRelease
 {
-    private readonly MethodInfo _parse, _apply, _digest;
-    private readonly object _parser;
+    private readonly AssemblyLoadContext _context = new AssemblyLoadContext("earlier release");
     private readonly ConditionalWeakTable<ClusterState, object> _states = [];
-    private readonly object _empty;
+    private readonly MethodInfo _read, _apply, _digest;
 
     public EarlierRelease(string modelPath)
     {
-        var context = new AssemblyLoadContext("earlier release");
         // Both releases must use the same protobuf library, which the default context has.
-        var model = context.LoadFromAssemblyPath(Path.GetFullPath(modelPath));
-        var state = model.GetType("Orchestrator.Model.ClusterState")!;
-        var change = model.GetType(typeof(Change).FullName!)!;
-        _empty = state.GetProperty(nameof(ClusterState.Empty))!.GetValue(null)!;
-        _parser = change.GetProperty(nameof(Change.Parser))!.GetValue(null)!;
-        _parse = _parser.GetType().GetMethod(nameof(MessageParser.ParseFrom), [typeof(byte[])])!;
-        _apply = state.GetMethod("Apply")!;
-        _digest = state.GetMethod(nameof(ClusterState.Digest))!;
+        var directory = Path.GetDirectoryName(Path.GetFullPath(modelPath))!;
+        foreach (var project in new[] { "Units", "Protos", "Model" })
+            _context.LoadFromAssemblyPath(Path.Combine(directory, $"Orchestrator.{project}.dll"));
+        _read = Find(typeof(ClusterState)).GetMethod(nameof(ClusterState.FromSnapshot))!;
+        _digest = Find(typeof(ClusterState)).GetMethod(nameof(ClusterState.Digest))!;
+        _apply = Find(typeof(ChangeApplication)).GetMethod(nameof(ChangeApplication.Apply))!;
     }
 
     /// <summary>Applies the change that led from one state to the other here, and returns the digest that the earlier
     /// release gets.</summary>
     public byte[] Follow(ClusterState before, Change change, ulong revision, ulong term, ClusterState after)
     {
-        var own = _states.TryGetValue(before, out var known) ? known : _empty;
-        var result = (ITuple)_apply.Invoke(own, [_parse.Invoke(_parser, [change.ToByteArray()]), revision, term])!;
+        var own = _states.GetValue(before, state => _read.Invoke(null, [Translate(state.ToSnapshot())])!);
+        var result = (ITuple)_apply.Invoke(null, [own, Translate(change), revision, term])!;
         _states.AddOrUpdate(after, result[0]!);
         return (byte[])_digest.Invoke(result[0], [])!;
+    }
+
+    private Type Find(Type own) => _context.LoadFromAssemblyName(new AssemblyName(own.Assembly.GetName().Name!))
+        .GetType(own.FullName!, throwOnError: true)!;
+
+    private IMessage Translate(IMessage message)
+    {
+        var translated = (IMessage)Activator.CreateInstance(Find(message.GetType()))!;
+        translated.MergeFrom(message.ToByteArray());
+        return translated;
     }
 }

@@ -6,10 +6,9 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Releases;
 
-/// <summary>Logs of clusters in which a server of the first release took part, with the digests of that server.
-/// Applied here, they must give the same states. `Orchestrator.Simulation sim --seed S --with MODEL --record FILE`
-/// writes such a log.</summary>
-public sealed class FirstReleaseTests
+/// <summary>Logs of each earlier format level, with the digests of a released server. Applied here, they must give the
+/// same states. `Orchestrator.Simulation sim --seed S --with MODEL --record FILE` writes such a log.</summary>
+public sealed class StoredLogTests
 {
     private const int DigestBytes = 8;
 
