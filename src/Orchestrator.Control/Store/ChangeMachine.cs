@@ -22,6 +22,7 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
     private Task _snapshotting = Task.CompletedTask;
     private int _entriesSinceSnapshot;
     private long _bytesSinceSnapshot;
+    private bool _hasRaisedLevel;
 
     /// <summary>
     /// Restores the state from the newest snapshot. This must finish before the log is opened, because the log replays
@@ -102,6 +103,8 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
         // Servers replace their keys and certificates by this record, so a restart must not find an earlier one.
         if (!ReferenceEquals(state.Cluster, _applied.State.Cluster))
             await log.CheckpointAsync().ConfigureAwait(false);
+        // A snapshot ends the need for the rules of the earlier levels. No server can return to its old release now.
+        _hasRaisedLevel |= state.FormatLevel == FormatLevel.Newest && _applied.State.FormatLevel < FormatLevel.Newest;
         _applied = new(state, index, entry.Term);
         around.Feed.Publish(new(revision, state, changes, Resync: false));
         around.Digests.Check(changes);
@@ -116,9 +119,11 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
     {
         _entriesSinceSnapshot++;
         _bytesSinceSnapshot += bytes;
-        if ((_entriesSinceSnapshot < options.SnapshotEntries && _bytesSinceSnapshot < options.SnapshotBytes) || !_snapshotting.IsCompleted)
+        var isDue = _hasRaisedLevel || _entriesSinceSnapshot >= options.SnapshotEntries
+            || _bytesSinceSnapshot >= options.SnapshotBytes;
+        if (!isDue || !_snapshotting.IsCompleted)
             return;
-        (_entriesSinceSnapshot, _bytesSinceSnapshot) = (0, 0);
+        (_entriesSinceSnapshot, _bytesSinceSnapshot, _hasRaisedLevel) = (0, 0, false);
         var applied = _applied;
         _snapshotting = Task.Run(() => SnapshotAsync(applied));
     }

@@ -12,13 +12,14 @@ internal sealed class DigestCheck(StateFeed feed, ILogger log, Action<ulong> div
     /// <summary>
     /// Compares this server's state with the digests in these changes. This runs in the background, so that later
     /// changes need not wait for it. A digest is skipped if another one is still being checked, or if its state is no
-    /// longer in memory.
+    /// longer in memory. Those of the first format level cover the wording of refusals, which has changed since.
     /// </summary>
     public void Check(IReadOnlyList<Change> changes)
     {
         foreach (var change in changes)
             foreach (var operation in change.Operations)
-                if (operation.Digest is { } digest && _checking.IsCompleted && feed.StateAt(digest.AtRevision) is { } state)
+                if (operation.Digest is { } digest && _checking.IsCompleted
+                    && feed.StateAt(digest.AtRevision) is { FormatLevel: > FormatLevel.First } state)
                     _checking = Task.Run(() => Compare(state, digest));
     }
 

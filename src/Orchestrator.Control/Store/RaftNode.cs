@@ -7,6 +7,7 @@ using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
 using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Model;
+using Orchestrator.Model.Upgrading;
 
 namespace Orchestrator.Control.Store;
 
@@ -24,11 +25,14 @@ internal sealed record NodeSurroundings(
 /// </summary>
 internal sealed class RaftNode : IAsyncDisposable
 {
+    private static readonly TimeSpan RaisePause = TimeSpan.FromMilliseconds(100);
+
     private readonly ILogger _log;
     private readonly Parts _parts;
     private readonly DurableLog _entries;
     private readonly RaftGroup _cluster;
     private readonly LeadershipWatch _leadership;
+    private readonly StateFeed _feed;
     private readonly Action<Exception> _failed;
     private readonly CancellationTokenSource _closing = new();
     private readonly long _soloTerm;
@@ -41,6 +45,7 @@ internal sealed class RaftNode : IAsyncDisposable
         _log = options.Loggers.CreateLogger<RaftNode>();
         (_parts, Machine, _entries) = (parts, parts.Machine, parts.Entries);
         (_cluster, _soloTerm, _leadership, _failed) = (cluster, soloTerm, around.Leadership, around.Failed);
+        _feed = around.Feed;
         _following = FollowLeadershipAsync();
     }
 
@@ -85,8 +90,7 @@ internal sealed class RaftNode : IAsyncDisposable
         // on the disk before its copy. Otherwise it would seem damaged after a power failure.
         memberFile.ConfigurationChanged += async (_, token) =>
             witness.Members(await File.ReadAllBytesAsync(memberPath, token).ConfigureAwait(false));
-        var log = new LogParts(Path.Combine(options.Directory, "wal"), snapshots, witness, machine.ApplyAsync,
-            MayHaveTail: () => around.Feed.State.FormatLevel >= FormatLevel.Fifth);
+        var log = new LogParts(Path.Combine(options.Directory, "wal"), snapshots, witness, machine.ApplyAsync);
         var entries = new DurableLog(log, machine.InstallAsync);
         var cluster = new RaftGroup(options, memberFile, snapshots, room, witness)
         {
@@ -113,7 +117,8 @@ internal sealed class RaftNode : IAsyncDisposable
         return new(options, around, parts, cluster, soloTerm);
     }
 
-    public async Task ReplicateAsync(byte[] entry, ProposalBatch batch, Leadership leadership, CancellationToken cancellation) =>
+    public async Task ReplicateAsync(
+        byte[] entry, ProposalBatch? batch, Leadership leadership, CancellationToken cancellation) =>
         await _cluster.ReplicateAsync(new BinaryLogEntry { Content = entry, Term = (long)leadership.Term, Context = batch }, cancellation)
             .ConfigureAwait(false);
 
@@ -258,12 +263,41 @@ internal sealed class RaftNode : IAsyncDisposable
     {
         using var leading = CancellationTokenSource.CreateLinkedTokenSource(lost);
         var resignation = _resignation = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _leadership.Gain(new Leadership((ulong)term, leading.Token));
+        var leadership = new Leadership((ulong)term, leading.Token);
+        if (await RaiseOldLevelAsync(leadership).ConfigureAwait(false))
+            _leadership.Gain(leadership);
         var ended = WhenLostAsync(lost);
         await Task.WhenAny(ended, resignation.Task).ConfigureAwait(false);
         await leading.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.ConfigureAwait(false);
         _resignation = null;
+    }
+
+    /// <summary>
+    /// Raises the data of an old release to the level of the last one, before anything else learns that this server
+    /// leads. So no decision is ever made at a lower level. A majority is enough, because older servers are refused.
+    /// </summary>
+    /// <returns>False if the leadership has ended meanwhile.</returns>
+    private async Task<bool> RaiseOldLevelAsync(Leadership leadership)
+    {
+        using var until = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost, _closing.Token);
+        while (_feed.State.FormatLevel < ReleaseWindow.OldestLevel && !until.IsCancellationRequested)
+        {
+            var raise = new Change { NowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Term = leadership.Term };
+            raise.Operations.Add(
+                new Operation { RaiseFormatLevel = new RaiseFormatLevel { Level = ReleaseWindow.OldestLevel } });
+            var entry = new ChangeEntry(Guid.NewGuid(), [raise], ReleaseWindow.OldestLevel).ToBytes();
+            try
+            {
+                await ReplicateAsync(entry, batch: null, leadership, until.Token).ConfigureAwait(false);
+            }
+            catch (Exception e) when (FailureOfDisk(e) is null)
+            {
+                _log.LogDebug("the format level of the old data is not raised yet: {Reason}", e.Message);
+                await Task.Delay(RaisePause, until.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+        return !until.IsCancellationRequested;
     }
 
     private async Task WhenLostAsync(CancellationToken lost)

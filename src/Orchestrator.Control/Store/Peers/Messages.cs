@@ -15,10 +15,7 @@ internal enum FrameKind : byte
     SnapshotBytes = 6,
     Synchronize = 7,
 
-    /// <summary>
-    /// Asks whether the server's disk has free space for the log. Servers of earlier versions do not know this message,
-    /// and close the connection.
-    /// </summary>
+    /// <summary>Asks whether the server's disk has free space for the log.</summary>
     Room = 8,
 
     /// <summary>Reports that the request is still being processed.</summary>

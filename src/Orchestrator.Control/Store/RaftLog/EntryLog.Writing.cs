@@ -39,8 +39,6 @@ internal sealed partial class EntryLog
         var flushed = _writing.Add(() =>
         {
             var last = _writer.Append(entries);
-            if (!_parts.MayHaveTail())
-                _writer.Checkpoint(Committed);
             _parts.Witness.Acknowledge(last);
         });
         entries.ForEach(entry => entry.Flushed = flushed);

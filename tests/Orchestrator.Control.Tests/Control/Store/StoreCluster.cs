@@ -90,6 +90,9 @@ internal sealed class StoreCluster : IAsyncDisposable
         Operations = { new Operation { PutStack = new() { Spec = new() { Name = name } } } },
     };
 
+    public static Change Found(int level) =>
+        new Change { Operations = { new Operation { PutCluster = new Cluster { Id = "a", FormatLevel = level } } } };
+
     private static X509Certificate2 MakeCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

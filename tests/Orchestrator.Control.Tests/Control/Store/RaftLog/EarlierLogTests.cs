@@ -1,5 +1,4 @@
 using System.Net;
-using DotNext.IO;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
@@ -8,7 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store.RaftLog;
 
-/// <summary>Releases before 0.5.0 open the same files with DotNext's log, also after an upgrade was undone.</summary>
+/// <summary>Releases before 0.5.0 have written the files with DotNext's log.</summary>
 public sealed class EarlierLogTests
 {
     private static readonly ClusterMemberId Member = ClusterMemberId.FromEndPoint(IPEndPoint.Parse("10.0.0.1:1"));
@@ -16,9 +15,9 @@ public sealed class EarlierLogTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Both_logs_continue_the_files_of_the_other_after_a_crash()
+    public async Task The_log_continues_the_files_of_DotNext()
     {
-        await using var first = new LogOnDisk { MayHaveTail = false };
+        await using var first = new LogOnDisk();
         await using (var earlier = OpenEarlier(first))
         {
             await ((IPersistentState)earlier).IncrementTermAsync(Member, Token);
@@ -31,23 +30,8 @@ public sealed class EarlierLogTests
         await first.Log.AcceptAsync(4, [new LoggedEntry(2, isConfiguration: true, [4])]);
 
         await using var second = first.Crash();
-        await using (var earlier = OpenEarlier(second))
-            await ContinueAsync(earlier);
 
-        Assert.Equal([3 << 20, 2 << 20, 0, 1, 5], second.Read().Select(entry => entry.Payload.Length));
-    }
-
-    private static async Task ContinueAsync(WriteAheadLog earlier)
-    {
-        await earlier.InitializeAsync(Token);
-        IPersistentState votes = earlier;
-        Assert.Equal((2, true, false), (votes.Term, votes.IsVotedFor(Member), votes.IsVotedFor(default)));
-        using (var entries = await earlier.ReadAsync(4, 4, Token))
-        {
-            Assert.True(entries[0].IsConfiguration);
-            Assert.Equal([4], await entries[0].ToByteArrayAsync(token: Token));
-        }
-        await earlier.AppendAsync(new BinaryLogEntry { Term = 2, Content = new byte[5] }, Token);
+        Assert.Equal([3 << 20, 2 << 20, 0, 1], second.Read().Select(entry => entry.Payload.Length));
     }
 
     private static WriteAheadLog OpenEarlier(LogOnDisk disk) => new WriteAheadLog(new WriteAheadLog.Options

@@ -23,8 +23,6 @@ internal sealed class LogOnDisk : IAsyncDisposable
 
     public string Root { get; }
 
-    public bool MayHaveTail { get; init; } = true;
-
     public ManualTime Time { get; } = new ManualTime();
 
     public List<long> Applied { get; } = [];
@@ -58,7 +56,7 @@ internal sealed class LogOnDisk : IAsyncDisposable
     /// <summary>Copies the files as a killed server would leave them.</summary>
     public LogOnDisk Crash()
     {
-        var copy = new LogOnDisk { MayHaveTail = MayHaveTail };
+        var copy = new LogOnDisk();
         foreach (var file in Directory.GetFiles(Root, "*", SearchOption.AllDirectories))
         {
             var target = copy.PathOf(Path.GetRelativePath(Root, file));
@@ -87,7 +85,7 @@ internal sealed class LogOnDisk : IAsyncDisposable
     {
         var snapshots = new SnapshotDirectory(PathOf("snapshots"));
         var witness = DataCheck.Run(Root, snapshots.Newest, PathOf("members"), NullLogger.Instance);
-        _parts = new LogParts(PathOf("wal"), snapshots, witness, NoteAsync, () => MayHaveTail) { Time = Time };
+        _parts = new LogParts(PathOf("wal"), snapshots, witness, NoteAsync) { Time = Time };
         var log = new DurableLog(_parts, (snapshot, index, _) => WriteSnapshotAsync(index, snapshot.Term));
         // A server has seen each term of its entries.
         if (new VoteFile(PathOf("wal")) is { Term: 0 } vote)
