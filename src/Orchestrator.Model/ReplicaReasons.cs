@@ -3,8 +3,8 @@ namespace Orchestrator.Model;
 /// <summary>Methods that read why a replica waits, moves or stops.</summary>
 public static class ReplicaReasons
 {
-    /// <summary>Servers of the first release write only the message of an <see cref="Explanation"/>, and no reason.
-    /// These beginnings of messages show the reason.</summary>
+    /// <summary>A state that the first release has stored has only the message of an <see cref="Explanation"/>,
+    /// and no reason. These beginnings of messages show the reason.</summary>
     private static readonly (string Beginning, ReplicaReason Reason)[] s_messages =
     [
         ("no node: ", ReplicaReason.NoNode),
@@ -24,7 +24,7 @@ public static class ReplicaReasons
         ("stopped: it had to leave its node, and what was to follow it failed", ReplicaReason.SuccessorFailed),
     ];
 
-    /// <summary>The replica's reason. Servers of the first release write only messages, so a reason that is not set is
+    /// <summary>The replica's reason. Stored replicas can have only a message, so a reason that is not set is
     /// found by the message. Other code must not interpret messages.</summary>
     public static ReplicaReason WhyWaiting(this Replica replica) =>
         replica.Reason != ReplicaReason.None ? replica.Reason : OfMessage(replica.Message);

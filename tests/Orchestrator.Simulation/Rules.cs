@@ -24,7 +24,7 @@ namespace Orchestrator.Simulation;
 /// <summary>Calls the real decisions of the product. A planted bug overrides one of the methods.</summary>
 internal class Rules
 {
-    /// <summary>The format level at which the cluster starts. 0: the level of the first release.</summary>
+    /// <summary>The format level at which the cluster starts.</summary>
     public virtual int FirstLevel => FormatLevel.Newest;
 
     /// <summary>If this is set, no other invariant is checked, because a general one would find most planted bugs

@@ -27,7 +27,7 @@ internal sealed class AdminContexts(ReplicatedStore store, AccessProposals propo
             Name = request.Name, ExpiresMs = (now + life).ToUnixTimeMilliseconds(), CreatedBy = caller.Actor.Name,
             AuthorityStep = store.State.Cluster!.AuthorityStep,
         };
-        if (request.Renews && store.State.FormatLevel >= FormatLevel.Sixth)
+        if (request.Renews)
             record.RenewsFromMs = (now + life).ToUnixTimeSeconds() * TimeSpan.MillisecondsPerSecond;
         var state = await proposals.ProposeAsync(new() { PutAdministrator = record }, caller, cancellation);
         RevocationCheck.CheckAgain(caller, state.Access);

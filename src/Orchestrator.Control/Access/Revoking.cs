@@ -126,8 +126,6 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
     private async Task RemoveServerAsync(string id, Caller caller, CancellationToken cancellation)
     {
         var server = store.State.Cluster!.Servers.Single(s => s.Id == id);
-        if (store.State.FormatLevel < FormatLevel.Second)
-            throw Refusals.Precondition(LevelErrors.AccessError);
         if (store.State.Cluster.Servers.Count == 1)
             throw Refusals.Precondition($"server {server.Hostname} is the only server of the cluster");
         if (server.RaftAddress == store.LeaderRaftAddress)

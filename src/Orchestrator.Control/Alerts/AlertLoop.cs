@@ -124,7 +124,7 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
     // The change is repeated until it is stored, because a message would otherwise be sent again in each round.
     private async Task CommitAsync(ChangeAlerts alerts, LeaderWork work, CancellationToken cancellation)
     {
-        while (proposals.Level >= FormatLevel.Third)
+        while (true)
             try
             {
                 var change = new Change { Term = work.Term, Operations = { new Operation { ChangeAlerts = alerts } } };

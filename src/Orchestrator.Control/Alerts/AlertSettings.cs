@@ -37,7 +37,6 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     public async Task<Nothing> SetChannelAsync(SetChannelRequest request, Caller caller, CancellationToken cancellation)
     {
-        proposals.NeedLevel(FormatLevel.Third, "alerts");
         var channel = request.Channel ??= new();
         if (FindError(request) is { } error)
             throw Refusals.Invalid($"channel {channel.Name}: {error}");
@@ -56,7 +55,6 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
     public async Task<AlertSilence> SilenceAsync(
         SetSilenceRequest request, Caller caller, CancellationToken cancellation)
     {
-        proposals.NeedLevel(FormatLevel.Third, "alerts");
         var asked = request.Silence ?? new();
         var silence = new AlertSilence { Stack = asked.Stack, Service = asked.Service, Machine = asked.Machine };
         if (silence is { Machine.Length: > 0, Stack.Length: > 0 } && request.LastsMs > 0)
@@ -79,12 +77,10 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         new WebhookSecret(request.Secret, request.Headers, request.RoutingKey);
 
     // Fills in what follows from the URL, and returns the text of the secret.
-    private string Complete(AlertChannel channel, WebhookSecret given)
+    private static string Complete(AlertChannel channel, WebhookSecret given)
     {
         var (url, secret) = (new Uri(given.Url), given.WithoutUser());
-        if (channel.Format.Length > 0 || secret.Headers.Count > 0 || secret.RoutingKey.Length > 0)
-            proposals.NeedLevel(FormatLevel.Fourth, "formats and headers of channels");
-        if (channel is { Kind: ChannelKind.Webhook, Format: "" } && proposals.Level >= FormatLevel.Fourth)
+        if (channel is { Kind: ChannelKind.Webhook, Format: "" })
             channel.Format = WebhookFormats.Guess(url);
         channel.Host = url.Host;
         return WebhookFormats.FindError(channel.Format, secret) is { } error

@@ -6,11 +6,10 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Control.Audit;
 
 /// <summary>Lists the audit records of the stacks that a caller owns.</summary>
-internal sealed class AuditReader(ReplicatedStore store, Proposals proposals, AuditWriter writer)
+internal sealed class AuditReader(ReplicatedStore store, AuditWriter writer)
 {
     public async Task<AuditRecords> ListAsync(ListAuditRequest request, Caller caller, CancellationToken cancellation)
     {
-        proposals.NeedLevel(FormatLevel.Third, "the audit trail");
         if (request.Stack.Length > 0)
             caller.Need(Right.Own, request.Stack);
         await writer.FlushAsync();

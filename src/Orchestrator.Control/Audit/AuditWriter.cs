@@ -23,7 +23,7 @@ internal sealed class AuditWriter(
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private Task _flush = Task.CompletedTask;
 
-    public bool IsOn => store.State is { Cluster: not null, FormatLevel: >= FormatLevel.Third };
+    public bool IsOn => store.State.Cluster is not null;
 
     public AuditRecord Begin(Caller caller, string method) => new()
     {

@@ -69,8 +69,7 @@ internal sealed class BackupLoop(
             logger.LogInformation("the cluster is backed up: {Name}", reports[0].Name);
         await ReportAsync(reports, cancellation);
         var (record, now) = (state.Cluster.Backups, time.GetUtcNow());
-        if (reports[0].Error.Length > 0 || state.FormatLevel < FormatLevel.Fifth
-            || !BackupTimes.IsCheckDue(record, now.ToUnixTimeMilliseconds()))
+        if (reports[0].Error.Length > 0 || !BackupTimes.IsCheckDue(record, now.ToUnixTimeMilliseconds()))
             return;
         var check = new StoredCheck(record, now);
         var report = await check.OfClusterAsync(state, BackupSecrets.Of(state, own), reports[0].Name, cancellation);

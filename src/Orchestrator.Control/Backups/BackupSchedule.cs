@@ -48,7 +48,9 @@ internal sealed class BackupSchedule(
             throw Refusals.Precondition(
                 "this would end the backups of all volumes and images; add --all, or end them with --off first");
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
-            .With(request.SessionToken, store.State).Or(BackupSecrets.Of(store.State, key()));
+        {
+            SessionToken = request.SessionToken,
+        }.Or(BackupSecrets.Of(store.State, key()));
         if (secrets.Error is { } wrong)
             throw Refusals.Invalid(wrong);
         Operation[] schedule =

@@ -1,5 +1,4 @@
 using System.Text;
-using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -29,13 +28,6 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
         var accessKey = s3?.Labels.GetValueOrDefault(AccessKeyLabel) ?? "";
         return OfStored(Open(Find(state, PasswordName), key), accessKey, Open(s3, key));
     }
-
-    /// <summary>Adds the session token of a request.</summary>
-    /// <exception cref="Grpc.Core.RpcException">A server of the cluster could not use the session token.</exception>
-    public BackupSecrets With(string sessionToken, ClusterState state) =>
-        sessionToken.Length > 0 && state.FormatLevel < FormatLevel.Fourth
-            ? throw Refusals.Precondition(LevelErrors.TooEarly("a session token for S3"))
-            : this with { SessionToken = sessionToken };
 
     /// <summary>Returns the secrets of a volume's schedule. They are empty if there is no schedule.</summary>
     /// <exception cref="InvalidDataException">The secrets cannot be read.</exception>

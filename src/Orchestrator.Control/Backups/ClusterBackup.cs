@@ -32,15 +32,13 @@ internal sealed class ClusterBackup(ReplicatedStore store, Proposals proposals, 
         await using var content = pipe.Reader.AsStream();
         var (buffer, report) = (new byte[MessageBytes], new ClusterBackupReport { Server = Environment.MachineName });
         report.AuthorityStep = state.Cluster?.AuthorityStep ?? 0;
-        report.IsByHand = state.FormatLevel >= FormatLevel.Sixth;
+        report.IsByHand = true;
         report.AtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         for (int read; (read = await content.ReadAsync(buffer, cancellation)) > 0; report.Bytes += read)
             await responses.WriteAsync(new BackupData { Data = ByteString.CopyFrom(buffer, 0, read) }, cancellation);
         await writing;
-        // `orc doctor` warns if the newest backup is old, so the time of this backup is recorded. Servers of the first
-        // release do not support the operation for that.
-        if (state.FormatLevel >= FormatLevel.Second)
-            await ReportAsync(report, caller, cancellation);
+        // `orc doctor` warns if the newest backup is old, so the time of this backup is recorded.
+        await ReportAsync(report, caller, cancellation);
     }
 
     private async Task ReportAsync(ClusterBackupReport report, Caller caller, CancellationToken cancellation)

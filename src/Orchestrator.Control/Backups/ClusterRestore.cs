@@ -62,7 +62,6 @@ internal sealed class ClusterRestore(ServerParts parts, StoredVolumeBackups stor
 
     private void Check(RestoreClusterRequest request)
     {
-        parts.Proposals.NeedLevel(FormatLevel.Fifth, "orc cluster restore");
         if (request is { Replaces: true, Stack: "" })
             throw Refusals.Invalid("--replace needs the name of a stack");
         if (request is { AtMs: not 0, Stack: "" })

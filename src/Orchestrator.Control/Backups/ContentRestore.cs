@@ -22,7 +22,7 @@ internal sealed class ContentRestore(Cluster cluster, BackupSecrets secrets, Nod
         ClusterState state, RegistryManifest manifest, TransferProgress progress, CancellationToken cancellation)
     {
         var files = _files ??= await ListAsync(cancellation);
-        var node = state.Nodes.Values.Where(each => CopyRules.CanKeep(each) && BuildNodes.FindObstacle(each) is null)
+        var node = state.Nodes.Values.Where(each => CopyRules.IsLive(each) && BuildNodes.FindObstacle(each) is null)
             .MinBy(each => state.Registry.On(each.Id).Bytes)
             ?? throw Refusals.Precondition("no node is ready; add one with `orc node add`");
         var parts = RegistryData.BlobsOf(manifest).Select(blob => (Blob: blob, Name: _names.InLine(blob.Digest)

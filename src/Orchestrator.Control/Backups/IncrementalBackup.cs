@@ -22,9 +22,6 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
     /// <inheritdoc cref="ResticCommands.IsOnlyServer"/>
     public bool IsOnlyServer { private get; init; }
 
-    /// <summary>The cluster's format level. Below the seventh, a server would not find a further repository.</summary>
-    public int Level { private get; init; } = FormatLevel.Newest;
-
     /// <summary>True if a read must leave neither a lock nor a mark in the place.</summary>
     public bool IsReadOnly { private get; init; }
 
@@ -92,7 +89,7 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
         {
             return await TryOpenWriterAsync(restic, stored, cancellation);
         }
-        catch (DamagedRepositoryException e) when (Level >= FormatLevel.Seventh)
+        catch (DamagedRepositoryException e)
         {
             var next = await Repositories.BeginNextAsync(e.Message, cancellation);
             return await TryOpenWriterAsync(next, [], cancellation);

@@ -56,7 +56,7 @@ internal sealed class RestoreRun(
             var unused = await UnusedBackups.FindAsync(State.Cluster!, secrets, cancellation);
             Result.Warnings.Add(UnusedBackups.Describe(unused));
             var later = unused.FindAll(name => UnusedBackups.IsLater(State.Cluster!, name));
-            if (later.Count > 0 && State.FormatLevel >= FormatLevel.Sixth)
+            if (later.Count > 0)
                 await changes.ProposeAsync(new Operation { EndRestoreWait = new() { UnknownBackups = { later } } });
         });
 

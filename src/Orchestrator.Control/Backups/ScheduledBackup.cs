@@ -29,7 +29,7 @@ internal sealed class ScheduledBackup(NodeBlobs blobs, TimeProvider time)
         var (plan, now) = (record.Plan, time.GetUtcNow());
         var report = new ClusterBackupReport { AtMs = now.ToUnixTimeMilliseconds(), Server = Environment.MachineName };
         report.IsLatest = IsLatest;
-        report.StateDigest = state.FormatLevel >= FormatLevel.Sixth ? RecoveryDigest.Of(state) : "";
+        report.StateDigest = RecoveryDigest.Of(state);
         using var limit = new TimeLimit(PlaceCalls.FirstAnswer, time, cancellation);
         try
         {

@@ -44,7 +44,7 @@ internal sealed class SnapshotWriter(
     {
         var tar = new ResticFile(TarName, _blobs, repository.Chunker);
         var spliced = await ReceiveAsync(source, tar, cancellation);
-        // An agent of an earlier release can replace the one that has made the copy, and would take it for complete.
+        // Without the marks, a tar that lacks the known files would count as complete.
         if (Known.WereSent && !spliced.HasMarks)
             throw new InvalidDataException("the node of the volume has not said which files it has left out");
         await tar.CutAsync(cancellation);

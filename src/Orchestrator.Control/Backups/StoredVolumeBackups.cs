@@ -160,13 +160,8 @@ internal sealed class StoredVolumeBackups(
         && saved.Find(schedule) is null && saved.Copies.Count(data => data.Volume.Name == schedule.Volume) == 1
             ? "" : schedule.Node;
 
-    private async Task RecordDoubtAsync(VolumeSchedule schedule, CancellationToken cancellation)
-    {
-        // A restored cluster can read backups before it has their level, and older servers do not know the field.
-        if (store.State.FormatLevel >= FormatLevel.Fourth)
-            await proposals.CommitAsync(
-                Actors.Leader, cancellation, VolumeSchedules.SetDoubt(schedule, isDoubtful: true));
-    }
+    private async Task RecordDoubtAsync(VolumeSchedule schedule, CancellationToken cancellation) =>
+        await proposals.CommitAsync(Actors.Leader, cancellation, VolumeSchedules.SetDoubt(schedule, isDoubtful: true));
 
     private static string DescribeOthers(IEnumerable<StoredPart> parts) =>
         string.Join(", ", parts.Skip(1).Select(part => part.Schedule.Volume)) is { Length: > 0 } others

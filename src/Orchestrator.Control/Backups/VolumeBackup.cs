@@ -59,7 +59,7 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
 
     private IncrementalBackup Incremental => new IncrementalBackup(Place, _plan, secrets, Name)
     {
-        IsDoubtful = schedule.Doubtful, IsOnlyServer = cluster.Servers.Count == 1, Level = FormatLevel.Of(cluster),
+        IsDoubtful = schedule.Doubtful, IsOnlyServer = cluster.Servers.Count == 1,
     };
 
     /// <summary>Tries the place first, so that a failed one does not cause a dump or a stop at each new attempt.

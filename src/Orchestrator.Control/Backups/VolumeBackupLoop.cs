@@ -117,7 +117,7 @@ internal sealed class VolumeBackupLoop(LeaderWork work, VolumeBackupRuns runs, I
     private async Task CheckAsync(VolumeSchedule before, CancellationToken cancellation)
     {
         var cluster = work.Store.State.Cluster!;
-        if (FormatLevel.Of(cluster) < FormatLevel.Fifth || !BackupTimes.IsCheckDue(before.Record, NowMs)
+        if (!BackupTimes.IsCheckDue(before.Record, NowMs)
             || VolumeSchedules.Find(cluster, before.Volume, before.Node)?.Record.Done is not { } made)
             return;
         using var files = new ScheduleFiles(cluster, before, work.Key());

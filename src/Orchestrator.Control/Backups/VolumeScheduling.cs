@@ -134,8 +134,6 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
 
     private VolumeSchedule Complete(ClusterState state, ScheduleVolumeRequest request)
     {
-        if (state.FormatLevel < FormatLevel.Second)
-            throw Refusals.Precondition(BackupTimes.LevelError);
         var schedule = new VolumeSchedule(request.Schedule) { Record = new() { Plan = request.Schedule.Record.Plan } };
         (schedule.OfCluster, schedule.Record.Plan.Everything, schedule.Record.Plan.Incremental) = (false, false, false);
         schedule.Warnings.Clear();
@@ -144,13 +142,14 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         var old = VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node) ?? covering;
         schedule.Doubtful = old?.Doubtful ?? false;
         schedule.EarlierPlaces.Clear();
-        if (old is not null && state.FormatLevel >= FormatLevel.Sixth)
+        if (old is not null)
             schedule.EarlierPlaces.Add(old.EarlierPlaces.Prepend(old.Record.Plan));
         (schedule.StoredVolume, schedule.StoredNode) = old is { OfCluster: true, StoredVolume: "" }
             ? (old.Volume, old.Node) : (old?.StoredVolume ?? "", old?.StoredNode ?? "");
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
-            .With(request.SessionToken, state)
-            .Or(BackupSecrets.Of(old, key()));
+        {
+            SessionToken = request.SessionToken,
+        }.Or(BackupSecrets.Of(old, key()));
         if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error) is { } error)
             throw Refusals.Invalid(error);
         schedule.Secrets = secrets.Seal(key(), schedule.Volume);

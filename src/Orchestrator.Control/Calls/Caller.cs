@@ -25,7 +25,7 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
 
     /// <summary>
     /// The serial number of the caller's certificate in hexadecimal digits. It is empty if the caller has no valid
-    /// certificate, or if a server of an earlier release has forwarded the call.
+    /// certificate.
     /// </summary>
     public string Serial { get; private init; } = "";
 
@@ -71,7 +71,7 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
             return new Login
             {
                 Kind = LoginKind.Context, Name = Id, Origin = Serial, Grants = { Rights.Grants },
-                OriginExpiresMs = state.FormatLevel >= FormatLevel.Seventh ? Until.ToUnixTimeMilliseconds() : 0,
+                OriginExpiresMs = Until.ToUnixTimeMilliseconds(),
             };
         var accounts = state.Accounts;
         var maker = new Login(login) { Hash = ByteString.Empty, Maker = null };
@@ -169,8 +169,6 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
     private static DateTimeOffset End(X509Certificate2? certificate) =>
         certificate?.NotAfter.ToUniversalTime() ?? default(DateTimeOffset);
 
-    // Servers of earlier versions do not send the header with the expiry date. They forward only calls with valid
-    // certificates, so the date is not needed.
     private static DateTimeOffset Parse(string? until) =>
         long.TryParse(until, NumberStyles.None, CultureInfo.InvariantCulture, out var ms)
             ? DateTimeOffset.FromUnixTimeMilliseconds(ms)

@@ -22,9 +22,6 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
     /// <summary>The clock from which each change gets its time.</summary>
     public LeaderClock Clock { get; } = new(time, () => store.State.Cluster?.ClockShiftMs ?? 0);
 
-    /// <summary>The cluster's format level. It decides which operations and fields a change may contain.</summary>
-    public int Level => store.State.FormatLevel;
-
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     public ChangeGate Gate { get; } = new ChangeGate(store);
@@ -44,9 +41,7 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
         change.RequestId = IdOf(change.RequestId, actor);
         Clock.Stamp(change);
-        change.DistantNetworks = Level >= FormatLevel.Second;
-        if (EarlyRefusal(change) is { } refused)
-            return new PassedChange(refused, []);
+        change.DistantNetworks = true;
         var grants = FindKeptPermits(change);
         change.Operations.Add(grants.Select(
             grant => new Operation { ChangeAccounts = new ChangeAccounts { UpdatePolicy = grant } }));
@@ -70,11 +65,8 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         return result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
     }
 
-    public Task<ulong> CommitAsync(Caller caller, CancellationToken cancellation, params ChangeAccounts[] changes)
-    {
-        NeedLevel(FormatLevel.Third, "users, tokens, permits and quotas");
-        return CommitAsync(caller.Actor, cancellation, changes.Select(c => new Operation { ChangeAccounts = c }));
-    }
+    public Task<ulong> CommitAsync(Caller caller, CancellationToken cancellation, params ChangeAccounts[] changes) =>
+        CommitAsync(caller.Actor, cancellation, changes.Select(c => new Operation { ChangeAccounts = c }));
 
     /// <summary>Returns the state that operations would lead to, and proposes nothing.</summary>
     /// <exception cref="Grpc.Core.RpcException">The change would be refused.</exception>
@@ -85,16 +77,10 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         return result.Refusal is null ? after : throw Refusals.Of(result.Refusal);
     }
 
-    public void NeedLevel(int level, string feature)
-    {
-        if (Level < level)
-            throw Refusals.Precondition(LevelErrors.TooEarly(feature));
-    }
-
     private IReadOnlyList<UpdatePolicyRequest> FindKeptPermits(Change change)
     {
         var state = store.State;
-        if (Level < FormatLevel.Third || state.Stacks.IsEmpty || !change.Operations.Any(KeptPermits.MayConcernOthers))
+        if (state.Stacks.IsEmpty || !change.Operations.Any(KeptPermits.MayConcernOthers))
             return [];
         var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
         return result.Refusal is null ? new KeptPermits(state, after, ImageReference.Complete).Find(change.Operations)
@@ -128,14 +114,6 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         await store.ReadBarrierAsync(cancellation);
         return FindRefusal(change) ?? throw new DryRunEndedException();
     }
-
-    /// <summary>
-    /// Returns the refusal of an invalid change, or null if the change may be proposed. While the cluster may have
-    /// servers of the first release, a refused change must not get into the log. The state stores the result of each
-    /// request. Those servers may word a refusal differently, and then the states would differ.
-    /// </summary>
-    private ChangeResult? EarlyRefusal(Change change) =>
-        Level >= FormatLevel.Second || change.RequestId.Length == 0 || !store.IsLeader ? null : FindRefusal(change);
 
     private ChangeResult? FindRefusal(Change change)
     {

@@ -54,10 +54,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     /// <summary>Containers that users started by hand on the node, in networks of the cluster.</summary>
     public IReadOnlyList<Guest> Guests { get; set; } = [];
 
-    /// <summary>
-    /// An id of the agent's process. It changes with each start of the agent, and is empty for agents of earlier
-    /// versions.
-    /// </summary>
+    /// <summary>An id of the agent's process. It changes with each start of the agent.</summary>
     public string Process { get; init; } = "";
 
     /// <summary>The node's newest report on its snapshots, or null if it never had any.</summary>
@@ -183,8 +180,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
 
     /// <summary>
     /// Sends the servers' addresses to the agent if they have changed. Otherwise the agent could end up with only
-    /// outdated addresses. Agents of the first release get the addresses only when they connect, so they are made to
-    /// connect again.
+    /// outdated addresses.
     /// </summary>
     private async Task TellServersAsync(Cluster? cluster, CancellationToken cancellation)
     {
@@ -193,8 +189,6 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
         var (before, servers) = (AddressesIn(_told), AddressesIn(_told = cluster));
         if (servers.SequenceEqual(before))
             return;
-        if (Process.Length == 0)
-            throw new RpcException(new Status(StatusCode.Aborted, "the addresses of the servers have changed"));
         await SendAsync(new ServerMessage { Servers = new KnownServers { Addresses = { servers } } }, cancellation);
     }
 

@@ -65,8 +65,7 @@ internal sealed class IdentityClaims(ILogger logger)
     {
         if (register.WasRefused)
             return silence.Ms < OriginalMs;
-        // Agents of earlier versions cannot answer whether they are alive, so the new agent gets their session.
-        if (holder is null || holder.Process.Length == 0 || silence.Ms > HeardMs)
+        if (holder is null || silence.Ms > HeardMs)
             return false;
         return await holder.AnswersAsync(holder.Process == register.Process ? s_sameProcess : s_otherProcess, cancellation);
     }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
-using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
@@ -25,7 +24,6 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private ulong _revision;
     private bool _allInTunnel;
     private NodeReplicas? _seen;
-    private NodeDescription? _agent;
     private ImmutableDictionary<string, Replica> _held = ImmutableDictionary<string, Replica>.Empty;
     private IReadOnlyList<string> _removed = [];
     private IReadOnlyList<Network>? _networks;
@@ -71,15 +69,13 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private Assignments Collect(ClusterView view)
     {
         _revision = view.State.Revision;
-        _agent = view.State.Nodes.GetValueOrDefault(nodeId)?.Description ?? _agent;
         var difference = new Assignments { Revision = _revision };
         CollectReplicas(difference, view);
         CollectUnclaimed(difference, view.State);
         CollectPulls(difference, view.State);
         CollectManifests(difference, view.State.Registry);
-        var takesChanges = view.State.Nodes.GetValueOrDefault(nodeId)?.Description?.TakesChanges == true;
-        CollectNetworks(difference, view.Networks, takesChanges);
-        CollectPeers(difference, view.Peers, takesChanges);
+        CollectNetworks(difference, view.Networks);
+        CollectPeers(difference, view.Peers);
         CollectServerPorts(difference, view.ServerPorts);
         if (_allInTunnel != view.State.AllInTunnel())
             difference.Wireguard = _allInTunnel = view.State.AllInTunnel();
@@ -171,13 +167,13 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         HostPaths = { replica.Spec.Container.HostPaths() },
     };
 
-    private void CollectNetworks(Assignments difference, IReadOnlyList<Network> networks, bool takesChanges)
+    private void CollectNetworks(Assignments difference, IReadOnlyList<Network> networks)
     {
         if (ReferenceEquals(networks, _networks))
             return;
         var before = _networks;
         _networks = networks;
-        if (takesChanges && before is not null)
+        if (before is not null)
         {
             var changes = ListChanges.Between(before, networks, n => n.Id);
             difference.PutNetworks.AddRange(changes.Put);
@@ -188,13 +184,13 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         difference.Networks.AddRange(networks);
     }
 
-    private void CollectPeers(Assignments difference, IReadOnlyList<Peer> peers, bool takesChanges)
+    private void CollectPeers(Assignments difference, IReadOnlyList<Peer> peers)
     {
         if (ReferenceEquals(peers, _peers))
             return;
         var before = _peers;
         _peers = peers;
-        if (takesChanges && before is not null)
+        if (before is not null)
         {
             var changes = ListChanges.Between(before, peers, p => p.NodeId);
             difference.PutPeers.AddRange(changes.Put.Where(peer => peer.NodeId != nodeId));
@@ -216,8 +212,6 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
 
     private DesiredState DesiredOf(Replica replica)
     {
-        if (!NodeOffers.Obeys(_agent, replica.Spec))
-            return DesiredState.DesiredShutdown;
         // The order to stop could still reach a node that was only paused, and the replica could then not return.
         if (replica.LostAs is not null && RunsHere(replica.Id))
             return DesiredState.DesiredRunning;
@@ -279,7 +273,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         Service = held.Service,
         ServiceId = held.ServiceId,
         Slot = held.Slot,
-        Desired = NodeOffers.Obeys(_agent, held.Spec) ? DesiredState.DesiredRunning : DesiredState.DesiredShutdown,
+        Desired = DesiredState.DesiredRunning,
         Spec = held.Spec,
         // The backup may have the service under an earlier name, whose replica must not write beside this one.
         ServiceRemoved = true,

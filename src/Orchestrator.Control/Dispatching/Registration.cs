@@ -1,6 +1,5 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -43,7 +42,6 @@ internal static class Registration
         .. register.Replicas.Where(r => IsOn(state, r.ReplicaId, register.NodeId)).Select(r => ObservedReports.OperationOf(register.NodeId, r)),
         .. Lost(register, state),
         .. LostUnclaimed(register, state),
-        .. StopUnprotected(register, state),
         // The status comes last, because a node that becomes ready gets back the replicas that still run on it.
         new Operation { SetNodeStatus = new() { NodeId = register.NodeId, Status = NodeStatus.NodeReady } },
     ];
@@ -89,19 +87,6 @@ internal static class Registration
     private static bool HasGoneBack(SetObservedReport report, ClusterState state) =>
         report.Observed?.State == ReplicaState.Assigned
         && state.Replicas.GetValueOrDefault(report.ReplicaId) is { RunningMs: > 0 } known && known.Spec.HasStandby();
-
-    // An agent of an earlier release would run these replicas without their isolation.
-    private static IEnumerable<Operation> StopUnprotected(Register register, ClusterState state) =>
-        from replica in state.ReplicasOn(register.NodeId).All.Values
-        where replica.IsLive() && !NodeOffers.Obeys(register.Description, replica.Spec)
-        select new Operation
-        {
-            SetDesired = new SetDesired
-            {
-                ReplicaId = replica.Id, Desired = DesiredState.DesiredShutdown, Reason = ReplicaReason.Other,
-                Message = $"{register.Hostname} cannot isolate it, because {NodeOffers.OldAgent}",
-            },
-        };
 
     // Reports the end of replicas whose service is unknown since a restore (see Node.unclaimed), if the machine no
     // longer has them.

@@ -22,17 +22,12 @@ internal static class Returns
     public static bool IsDue(ClusterState state, string nodeId) => state.Cluster is { RestoreId.Length: > 0 } cluster
         && state.Nodes.GetValueOrDefault(nodeId)?.RestoreId != cluster.RestoreId;
 
-    /// <summary>
-    /// Asks the machine for its replicas and volumes. Agents of the first release cannot answer this, so they are not
-    /// asked.
-    /// </summary>
+    /// <summary>Asks the machine for its replicas and volumes.</summary>
     public static async Task<Holdings> AskAsync(
-        Register register, IAsyncStreamReader<AgentMessage> requests, IServerStreamWriter<ServerMessage> responses,
+        IAsyncStreamReader<AgentMessage> requests, IServerStreamWriter<ServerMessage> responses,
         CancellationToken cancellation)
     {
         var all = new Holdings();
-        if (!register.TellsHoldings)
-            return all;
         await responses.WriteAsync(new ServerMessage { TellHoldings = new() }, cancellation);
         for (var messages = 0; messages < MessagesMost; messages++)
         {
@@ -78,8 +73,7 @@ internal static class Returns
         return
         [
             .. usual.Where(o => o.SetNodeStatus is null),
-            .. holdings.Volumes.Where(v => !DataPaths.IsPath(v.Name) || state.FormatLevel >= FormatLevel.Third)
-                .Chunk(PartVolumes).Select(
+            .. holdings.Volumes.Chunk(PartVolumes).Select(
                     v => new Operation { AdoptVolumes = new() { NodeId = register.NodeId, Volumes = { v } } }),
             .. Missing(register.NodeId, holdings, state),
             .. holdings.Replicas.Where(r => IsNew(state, r)).Select(r => Adopt(register.NodeId, r, holdings.Networks)),

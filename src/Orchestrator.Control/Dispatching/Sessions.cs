@@ -137,7 +137,7 @@ internal sealed class Sessions(
         try
         {
             var holdings = Returns.IsDue(store.State, nodeId)
-                ? await Returns.AskAsync(said, requests, responses, cancellation) : null;
+                ? await Returns.AskAsync(requests, responses, cancellation) : null;
             var parts = holdings is not null
                 ? Returns.InParts(register, HoldingsCheck.Check(holdings, remarks), store.State)
                 : Registration.InParts(Registration.Operations(register, store.State));

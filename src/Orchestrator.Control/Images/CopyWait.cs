@@ -29,5 +29,5 @@ internal sealed class CopyWait(ReplicatedStore store, TimeProvider time)
 
     private static bool IsLacking(ClusterState state, string repository, string digest) =>
         state.Registry.Find(repository, digest) is { NodeIds.Count: 1 } manifest && CopyRules.Wanted(state.Cluster) > 1
-        && state.Nodes.Values.Any(node => CopyRules.CanKeep(node) && !manifest.NodeIds.Contains(node.Id));
+        && state.Nodes.Values.Any(node => CopyRules.IsLive(node) && !manifest.NodeIds.Contains(node.Id));
 }

@@ -134,12 +134,10 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
     private async Task<Refusal?> ProposeAsync(Operation operation, ServerCallContext context) =>
         (await proposals.ProposeAsync(operation, "", Caller.Of(context).Actor, context.CancellationToken)).Refusal;
 
-    /// <exception cref="RpcException">The user does not have the right, or the registry cannot be used yet.</exception>
+    /// <exception cref="RpcException">The user does not have the right.</exception>
     private async Task<ClusterState> StateAsync(ServerCallContext context, RegistryIdentity? user, RegistryRight needed)
     {
         var state = await StateAsync(context);
-        if (state.FormatLevel < FormatLevel.Second)
-            throw Refusals.Precondition(LevelErrors.RegistryError);
         RegistryAccess.Demand(state, user, needed, proposals.NowMs);
         return state;
     }

@@ -70,13 +70,6 @@ internal sealed class ClockSteps(ReplicatedStore store, LeaderProposals proposal
     {
         if (step == TimeSpan.Zero)
             return;
-        // Servers of the first release cannot shift the times in the state. As long as the cluster may have such a
-        // server, this clock follows the machine's clock at once. Deadlines become wrong then.
-        if (store.State.FormatLevel < FormatLevel.Second)
-        {
-            clock.Hold();
-            return;
-        }
         var direction = step > TimeSpan.Zero ? "forward" : "back";
         logger.LogWarning(
             "this server's clock was set {Direction} by {Step}, so all waiting times and deadlines are moved by the "

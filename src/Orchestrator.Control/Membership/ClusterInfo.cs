@@ -9,7 +9,6 @@ using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
-using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;
@@ -29,8 +28,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         UpdateClusterRequest request, Caller caller, CancellationToken cancellation)
     {
         var update = request.Update ?? new();
-        if (LevelRules.Error(update, store.State.FormatLevel) is { } error)
-            throw Refusals.Precondition(error);
         if (DefaultKeys.FindSetError(update.Defaults) is { } unknown)
             throw Refusals.Invalid($"cluster: defaults: {unknown}");
         var result = await proposals.ProposeAsync(
@@ -118,14 +115,10 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
             return await new Model.Membership.MembershipClient(channel).DescribeClusterAsync(
                 new GetClusterInfoRequest(), deadline: DateTime.UtcNow + s_attempt, cancellationToken: cancellation);
         }
-        catch (RpcException e)
+        catch (RpcException)
         {
             cancellation.ThrowIfCancellationRequested();
-            // A leader of the first release does not know this call. So it is listed as an older server, and not as
-            // unreachable.
-            return e.StatusCode == StatusCode.Unimplemented
-                ? new() { OlderServers = { leader.Id } }
-                : new() { Unreachable = { new UnreachableServer { ServerId = leader.Id } } };
+            return new() { Unreachable = { new UnreachableServer { ServerId = leader.Id } } };
         }
     }
 

@@ -21,13 +21,6 @@ internal sealed class NodeRenewals(Proposals proposals, TimeProvider time)
         if (caller.IsFormerNode && !CertificateLife.IsRenewable(caller.Until, now))
             throw Refuse(
                 caller, logger, Refusals.Precondition($"its certificate expired on {caller.Until:u}, over a year ago"));
-        if (proposals.Level < FormatLevel.Second)
-        {
-            if (!caller.IsFormerNode)
-                return;
-            throw Refuse(caller, logger, Refusals.Unavailable(
-                $"its certificate expired on {caller.Until:u}; it can be renewed when all servers are upgraded"));
-        }
         var result = await proposals.ProposeAsync(
             new Operation { RenewNode = Renewal(caller, now) }, "", caller.Actor, cancellation);
         if (result.Refusal is { } refusal)

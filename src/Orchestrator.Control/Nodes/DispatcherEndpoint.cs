@@ -130,9 +130,8 @@ internal sealed class DispatcherEndpoint(
         var work = await leader.CurrentAsync(context.CancellationToken);
         var stop = new AnnounceStop { NodeId = Caller.Of(context).Id, Process = request.Process, Stop = request.Stop };
         // The record is made even if the agent ends before the answer.
-        if (work.Settings.Proposals.Level >= FormatLevel.Fourth)
-            await work.Proposals.TryProposeAsync(
-                [new Operation { AnnounceStop = stop }], work.Lost, Actors.Agents([stop.NodeId]));
+        await work.Proposals.TryProposeAsync(
+            [new Operation { AnnounceStop = stop }], work.Lost, Actors.Agents([stop.NodeId]));
         return new AnnounceRestartResponse();
     }
 

@@ -26,17 +26,9 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
     {
         caller.Actor.Call?.Stack = request.Stack;
         var consent = new Consent(request.Accept, request.Asks);
-        // The request gets into the log, where servers of earlier releases would not know this field.
-        request.Asks = false;
         Normalize(request, store.State.Accounts.PolicyOf(request.Stack));
-        if (request.Allow.FirstOrDefault(NeedsFifthLevel) is { } newest)
-            proposals.NeedLevel(FormatLevel.Fifth, $"the permit {newest}");
-        var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
-        if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
-            throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));
         if (request.Demands is not null)
             return await DemandAsync(request, consent, caller, cancellation);
-        proposals.NeedLevel(FormatLevel.Third, "users, tokens, permits and quotas");
         var passed = await proposals.PassAsync(ChangeOf(request), caller.Actor, Consent.None, cancellation);
         if (passed.Result.Refusal is { } refusal)
             throw Refusals.Of(refusal);
@@ -61,7 +53,6 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         if (request is { Stack: StackDemands.AllStacks, Demands.HasExempt: true })
             throw Refusals.Invalid("only a single stack can be exempt");
         await store.ReadBarrierAsync(cancellation);
-        CheckLevel(request);
         var (state, change) = (store.State, ChangeOf(request));
         var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
         if (result.Refusal is not null)
@@ -79,13 +70,6 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         return status;
     }
 
-    private void CheckLevel(UpdatePolicyRequest request)
-    {
-        proposals.NeedLevel(FormatLevel.Fourth, "demands");
-        if (StackDemands.NeedsFifthLevel(request))
-            proposals.NeedLevel(FormatLevel.Fifth, StackDemands.CommonFeature);
-    }
-
     // An earlier release has stored permits as they were typed, so such a one is taken back in that spelling.
     private static void Normalize(UpdatePolicyRequest request, StackPolicy known)
     {
@@ -95,9 +79,6 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
             if (!known.Permits.Contains(request.Deny[i]))
                 request.Deny[i] = Permits.Normalize(request.Deny[i]);
     }
-
-    private static bool NeedsFifthLevel(string permit) =>
-        permit == DataPermits.Ports || permit.Split(':')[0] == Permits.Certificate;
 
     private static Change ChangeOf(UpdatePolicyRequest request) => new Change
     {

@@ -32,8 +32,6 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
     /// <param name="built">The digests of the images that the client has built.</param>
     public StackSpec Rewrite(StackSpec sent, IReadOnlyCollection<string> built, bool isPart, ProjectOffer? offer)
     {
-        if (state.FormatLevel < FormatLevel.Fourth)
-            throw Refusals.Precondition(LevelErrors.TooEarly("a preview"));
         if (isPart)
             throw Refusals.Invalid($"stack {stack} is a preview, which changes only as a whole; apply its file with "
                 + "`orc apply --preview`");
@@ -54,12 +52,9 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         CheckConfigs(preview.Spec);
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
-        if (state.FormatLevel >= FormatLevel.Fifth)
-        {
-            _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data, IsTrusted);
-            foreach (var (written, own) in preview.Hosts)
-                _data.ParentHosts[own] = written;
-        }
+        _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data, IsTrusted);
+        foreach (var (written, own) in preview.Hosts)
+            _data.ParentHosts[own] = written;
         _warnings.AddRange([.. preview.Notes, .. grant.Warnings, .. DataPorts.Warnings(preview.Spec, _data)]);
         return preview.Spec;
     }

@@ -17,7 +17,7 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
     /// <summary>Makes an emptied directory a version like any other. One that was never sent needs none.</summary>
     public void AcceptEmptied(OfferedPath path)
     {
-        if (!path.EmptyArchive.IsEmpty && CurrentOf(path) is not null && state.FormatLevel >= FormatLevel.Fourth)
+        if (!path.EmptyArchive.IsEmpty && CurrentOf(path) is not null)
             (path.Archive, path.Digest) =
                 (path.EmptyArchive, ByteString.CopyFrom(SHA256.HashData(path.EmptyArchive.Span)));
     }

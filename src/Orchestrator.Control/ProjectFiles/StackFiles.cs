@@ -28,12 +28,9 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         var common = new ExaminePathsRequest { Paths = { paths }, Surveyed = { volumes.Take(FileLimits.PathsMost) } };
         var answers = await NodeFindings.AskAsync(
             relay, state, common, node => versions.QuestionsFor(node, asked), cancellation);
-        if (state.FormatLevel >= FormatLevel.Third && offered.Paths.Count > 0)
+        if (offered.Paths.Count > 0)
             Resolve(spec, offered, state, answers, versions, resolved);
-        else if (offered.Paths.Count > 0)
-            resolved.Warnings.Add(LevelErrors.TooEarly("sending the files beside the compose file"));
-        if (state.FormatLevel >= FormatLevel.Fourth)
-            resolved.Add(ExistingData.Of(state, spec, answers, paths.ContainsKey));
+        resolved.Add(ExistingData.Of(state, spec, answers, paths.ContainsKey));
         resolved.OnlySent.UnionWith(asked.Select(path => path.Path).Where(path => answers.IsNowhere(state, path)));
         resolved.Holders = FoundHolders.Of(state, spec, answers);
         resolved.Warnings.AddRange(FleetingPaths.Warnings(state, spec, answers).Distinct(StringComparer.Ordinal));
@@ -59,7 +56,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
             .Concat(ExistingData.PathsOf(spec).Select(path => (Path: path, Delivery: Delivery.WritableDirectory)))
             .Concat(FoundHolders.NamesOf(state, spec).Where(DataPaths.IsPath)
                 .Select(path => (Path: path, Delivery: Delivery.ReadOnlyDirectory)))
-            .Where(path => state.FormatLevel >= FormatLevel.Third && mayReadOnNodes(path.Path))
+            .Where(path => mayReadOnNodes(path.Path))
             .DistinctBy(path => path.Path).Take(FileLimits.ExaminedMost).ToDictionary(StringComparer.Ordinal);
 
     private static void Check(ProjectOffer offer)
@@ -99,11 +96,6 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         foreach (var (path, decision) in decisions)
             if (decision.Files is { } files && files.Version == VersionOf(state, spec.Name, path))
                 Store(spec.Name, path, files, state, resolved);
-        if (decisions.Exists(d => d.Decision.Files is not null))
-            resolved.Warnings.AddRange(
-                from node in state.Nodes.Values
-                where node is { Status: NodeStatus.NodeReady, Description.RelaysCalls: false }
-                select $"the agent of node {node.Hostname} is too old to receive files; upgrade it");
     }
 
     private string? VersionOf(ClusterState state, string stack, OfferedPath path)

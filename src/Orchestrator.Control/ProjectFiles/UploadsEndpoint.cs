@@ -137,7 +137,7 @@ internal sealed class UploadsEndpoint(
     private async Task<string> SendAsync(RegistryManifest manifest, byte[] blob, CancellationToken cancellation)
     {
         var nodes = (await relay.ReadStateAsync(cancellation)).Nodes.Values
-            .Where(node => CopyRules.CanKeep(node) && BuildNodes.FindObstacle(node) is null).Shuffle();
+            .Where(node => CopyRules.IsLive(node) && BuildNodes.FindObstacle(node) is null).Shuffle();
         var failure = "none is ready, active and of this release";
         foreach (var node in nodes.Take(3))
             try

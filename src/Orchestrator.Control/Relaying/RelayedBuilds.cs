@@ -48,11 +48,6 @@ internal sealed class RelayedBuilds(NodeRelay relay)
             throw Refusals.Invalid($"the network host cannot be used with the isolation {options.Isolation.Word()}");
         if (BuildNodes.FindObstacle(node, options.Isolation) is { } obstacle)
             throw Refusals.Precondition(obstacle);
-        var agent = node.Description;
-        var limitsBuilds = state.FormatLevel < FormatLevel.Fifth ? agent.LimitsEgress : agent.ChangesEgress;
-        if (options.Egress is not null && !limitsBuilds)
-            throw Refusals.Precondition(
-                $"the agent of node {node.Hostname} is too old for a build with an egress list; upgrade it");
     }
 
     // The node checks the steps, because they depend on arguments and on the triggers of base images.

@@ -22,7 +22,6 @@ internal sealed class KeyRotation(HeldKey held, ClusterLock servers, ReplicatedS
         RotateDataKeyRequest request, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        proposals.NeedLevel(FormatLevel.Third, "the rotation of the key");
         if (Interlocked.Exchange(ref _isRunning, true))
             throw Refusals.Precondition("the key is being replaced already");
         try

@@ -49,8 +49,6 @@ internal sealed class SecretCalls(
             throw Refusals.Invalid($"{name}: {misnamed}");
         if (SecretRules.ContentError(request.Kind, request.Content.Span, request.Template) is { } error)
             throw Refusals.Invalid($"{name}: {error}");
-        if (request.Kind == SecretKind.Login && request.Labels.ContainsKey(SecretRules.Helper))
-            proposals.NeedLevel(FormatLevel.Fourth, "orc login --helper");
         if (request.Kind == SecretKind.Login)
             await RegistryLogins.CheckAsync(registries, request, cancellation);
         var secret = key().Seal(request.Kind, "", request.Name, request.Content.Span, request.Template);
@@ -81,8 +79,7 @@ internal sealed class SecretCalls(
         RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
     {
         CheckOwner(request.Kind, request.Name, caller);
-        if (request.Kind == SecretKind.Secret && request.Name.Split('/') is [[_, ..] stack, var own]
-            && store.State.FormatLevel >= FormatLevel.Seventh)
+        if (request.Kind == SecretKind.Secret && request.Name.Split('/') is [[_, ..] stack, var own])
         {
             var remove = new RemoveSecret { Stack = stack, Name = own };
             await ProposeAsync(new Operation { RemoveSecret = remove }, caller, cancellation);

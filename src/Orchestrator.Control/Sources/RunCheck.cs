@@ -17,8 +17,7 @@ internal sealed class RunCheck(SourceLookup lookup, StackCalls stacks)
     public async Task<Nothing> CheckAsync(CheckRunRequest request, Caller caller, CancellationToken stop)
     {
         var state = lookup.State;
-        if (state.FormatLevel < FormatLevel.Fifth
-            || GitRuns.FindRun(state, caller.Login) is not { IsRepair: false } run)
+        if (GitRuns.FindRun(state, caller.Login) is not { IsRepair: false } run)
             return new Nothing();
         var (source, findings) = (caller.Login!.Run.Source, request.Findings ?? new RunFindings());
         bool IsOptional(StackNeed need) => need.Kind == StackNeedKind.Variable

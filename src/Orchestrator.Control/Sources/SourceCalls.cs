@@ -72,8 +72,6 @@ internal sealed class SourceCalls(ServerParts parts, SourceLookup lookup)
             Stack = request.Stack, AskedBy = caller.Name, IsRepair = request.Repairs, IsForced = request.Force,
             Accepted = { request.Accept },
         };
-        if (request.Accept.Count > 0 && lookup.State.FormatLevel < FormatLevel.Fifth)
-            throw Refusals.Precondition(LevelErrors.TooEarly("--accept in place of --force"));
         await lookup.CommitAsync(source.Name, new ChangeSource { Queue = run }, caller, stop);
         var number = lookup.State.Sources.GetValueOrDefault(source.Name)?.LastRunOf(request.Stack)?.Number ?? 0;
         return new SourceRunName { Source = source.Name, Run = number };

@@ -68,12 +68,11 @@ internal sealed class SourceLookup(ServerParts parts)
         return status;
     }
 
-    private bool MayTakeOver(GitSource source, Caller caller) => State.FormatLevel >= FormatLevel.Sixth
-        && AccessTo(source, caller).MayTakeOver(Orphans.Of(State, source, NowMs).IsOrphan);
+    private bool MayTakeOver(GitSource source, Caller caller) =>
+        AccessTo(source, caller).MayTakeOver(Orphans.Of(State, source, NowMs).IsOrphan);
 
     public Task CommitAsync(string source, ChangeSource change, Caller caller, CancellationToken stop)
     {
-        parts.Proposals.NeedLevel(FormatLevel.Fourth, "Git sources");
         change.Source = source;
         return parts.Proposals.CommitAsync(caller.Actor, stop, new Operation { ChangeSource = change });
     }

@@ -17,7 +17,6 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
 
     public async Task<SourceStatus> AddAsync(SourceRequest request, Caller caller, CancellationToken stop)
     {
-        parts.Proposals.NeedLevel(FormatLevel.Fourth, "Git sources");
         var source = new GitSource
         {
             Name = request.Name, Id = RandomNumberGenerator.GetHexString(IdChars, lowercase: true),
@@ -80,7 +79,6 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
         SetSourceVariablesRequest request, Caller caller, CancellationToken stop)
     {
         var known = await lookup.FindManagedAsync(request.Name, caller, stop);
-        parts.Proposals.NeedLevel(FormatLevel.Fifth, "variables of a source");
         var (source, secrets) = (CopyOf(known), SourceSecrets.Open(known, parts.Key()));
         var before = SourceVariables.FollowRenames(lookup.State, known, secrets.Variables);
         if (SourceVariables.FindError(known, before, request) is { } error)

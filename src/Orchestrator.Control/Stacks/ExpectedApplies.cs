@@ -6,13 +6,10 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>Refuses an apply that no longer fits its plan. From format level 4 on, the state machine checks the
-/// revision again.</summary>
+/// <summary>Refuses an apply that no longer fits its plan. The state machine checks the revision again.
+/// </summary>
 internal sealed class ExpectedApplies(ReplicatedStore store)
 {
-    // Servers of earlier releases cannot require a new stack, so the leader commits one apply at a time for them.
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 16).Select(_ => new SemaphoreSlim(1))];
-
     /// <summary>Checks the revision first, because the other errors of an outdated file would mislead.</summary>
     public async Task CheckAsync(ApplyStackRequest request, Caller caller, CancellationToken cancellation)
     {
@@ -22,23 +19,8 @@ internal sealed class ExpectedApplies(ReplicatedStore store)
         Check(store.State, request, null, caller);
     }
 
-    public async Task<ApplyStackResponse> CommitAsync(
-        ApplyStackRequest request, ResolvedStack stack, Caller caller, Func<Task<ApplyStackResponse>> commit,
-        CancellationToken cancellation)
-    {
-        var turn = stack.State.FormatLevel >= FormatLevel.Fourth
-            ? null : _turns[(uint)StringComparer.Ordinal.GetHashCode(stack.Spec.Name) % _turns.Length];
-        await (turn?.WaitAsync(cancellation) ?? Task.CompletedTask);
-        try
-        {
-            Check(store.State, request, stack.Spec, caller);
-            return await commit();
-        }
-        finally
-        {
-            turn?.Release();
-        }
-    }
+    public void Check(ApplyStackRequest request, ResolvedStack stack, Caller caller) =>
+        Check(store.State, request, stack.Spec, caller);
 
     // A retry finds the revision that its first attempt has made, and must still get the first answer.
     private static void Check(ClusterState state, ApplyStackRequest request, StackSpec? resolved, Caller caller)

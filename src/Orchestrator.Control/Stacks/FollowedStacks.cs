@@ -109,9 +109,7 @@ internal sealed class FollowedStacks(Proposals proposals)
         if (isEmptied && !run.IsForced && run.ApprovedBy.Length == 0)
             throw Refusals.Precondition(
                 $"the commit would remove all services; if that is intended, run {command} --force");
-        // Earlier format levels cannot record the risks of a plan.
-        var acceptsAll = run.IsForced || (run.ApprovedBy.Length > 0 && stack.State.FormatLevel < FormatLevel.Fifth);
-        var kinds = acceptsAll ? FindingKind.All.Select(kind => kind.Name) : [];
+        var kinds = run.IsForced ? FindingKind.All.Select(kind => kind.Name) : [];
         return stack with { Consent = new Consent([.. run.Accepted, .. kinds]) { Command = command } };
     }
 }

@@ -19,8 +19,6 @@ internal sealed class KeptTexts(Func<DataKey> key)
         var sent = project.Sent;
         if (PreviewNames.IsPreview(sent.Stack) || (project.Loaded.KeepsStored && !sent.MustBeKept))
             return (null, null);
-        if (state.FormatLevel < FormatLevel.Fifth)
-            return (null, sent.MustBeKept ? LevelErrors.TooEarly("keeping them") : null);
         if (TextLimits.FindError(sent) is { } error)
             return (null, error);
         if (HiddenSecrets.Hide(project) is not { } kept)

@@ -15,15 +15,14 @@ internal sealed class ProjectRun(StartRunRequest request, StackCalls stacks, Pro
     public static PutStack NeedsOf(ResolvedStack stack) =>
         new PutStack { Spec = stack.Spec, Secrets = { stack.Contents }, FoundPaths = { stack.Files.Found } };
 
-    public async Task<ResolvedStack> ResolveAsync(ClusterState state, CancellationToken stop)
+    public async Task<ResolvedStack> ResolveAsync(CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Seventh, "a run of a file's service");
         if (request is not
             { Project: { Spec: not null, Scope.Services.Count: 1 } project, Spec.Container.Image: "", Service: "" })
             throw Refusals.Invalid(
                 "run: expected a project with one service in its scope, and a spec without an image");
         if (request.Attached)
-            CheckAttachment(state, project.Spec.Name);
+            caller.Need(Right.Logs, project.Spec.Name);
         project.Scope = new ApplyScope { Services = { Name }, KeepsDigests = project.Scope.KeepsDigests };
         // A run gets no traffic, so another stack may hold the ports of its service.
         foreach (var service in project.Spec.Services.Where(service => service.Name == Name))
@@ -55,16 +54,5 @@ internal sealed class ProjectRun(StartRunRequest request, StackCalls stacks, Pro
         if (string.Join(", ", accepted) is [_, ..] ids && caller.Actor.Call is { } call)
             call.Action = $"accept {ids} and {call.Action}";
         return ChangeGate.WarningsOf(findings.Where(each => each.Weight > FindingWeight.Note), consent);
-    }
-
-    // An agent of an earlier release would start the program without its input.
-    private void CheckAttachment(ClusterState state, string stack)
-    {
-        caller.Need(Right.Logs, stack);
-        if (state.Nodes.Values.FirstOrDefault(node => node is
-            { Status: NodeStatus.NodeReady, Availability: Availability.Active, Description.AttachesRuns: false })
-            is { } old)
-            throw Refusals.Precondition(
-                $"the agent of node {old.Hostname} is too old to pass the streams of a run; run `orc upgrade`");
     }
 }

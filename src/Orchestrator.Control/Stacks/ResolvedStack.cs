@@ -81,14 +81,11 @@ internal sealed record ResolvedStack(
         {
             Unset = { unset.Select(each => each.Name).Distinct() }, Home = StackHomes.After(State, Spec, project.Home),
         };
-        if (State.FormatLevel >= FormatLevel.Sixth)
-        {
-            record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
-            record.Inactive.Add(project.Inactive.Where(name => name.Length <= NameLengthMost).Take(UnsetMost));
-            record.Identity = project.Identity?.CalculateSize() <= NameLengthMost ? project.Identity
-                : State.Stacks.GetValueOrDefault(Spec.Name)?.Project?.Identity;
-        }
-        var isRecorded = (!IsEdit || TextVersion.Length > 0) && State.FormatLevel >= FormatLevel.Fifth;
+        record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
+        record.Inactive.Add(project.Inactive.Where(name => name.Length <= NameLengthMost).Take(UnsetMost));
+        record.Identity = project.Identity?.CalculateSize() <= NameLengthMost ? project.Identity
+            : State.Stacks.GetValueOrDefault(Spec.Name)?.Project?.Identity;
+        var isRecorded = !IsEdit || TextVersion.Length > 0;
         var facts = Facts with
         {
             Unset = unset,

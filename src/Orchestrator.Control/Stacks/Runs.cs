@@ -50,8 +50,6 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
                 (service?.Stack ?? Lookup.RunStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
             var whole = new StackSpec { Name = start.Stack, Services = { start.Spec } };
             RenamedMounts.Resolve(store.State, whole);
-            if (LevelRules.Errors(whole, store.State.FormatLevel).ToList() is { Count: > 0 } errors)
-                throw Refusals.Precondition(string.Join("\n", errors));
             confinement.CheckService(start.Spec);
             if (start.Spec.Container.ImageDigest.Length == 0)
                 warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
@@ -85,7 +83,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         StartRunRequest request, Confinement confinement, Caller caller, CancellationToken cancellation)
     {
         var project = new ProjectRun(request, Stacks, proposals, caller);
-        var stack = await project.ResolveAsync(store.State, cancellation);
+        var stack = await project.ResolveAsync(cancellation);
         if (stack.Files.Needed.Count > 0)
         {
             // Nothing has started, so the call needs no audit record.

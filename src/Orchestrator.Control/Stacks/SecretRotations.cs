@@ -8,12 +8,11 @@ using Orchestrator.Model.Stacks;
 namespace Orchestrator.Control.Stacks;
 
 /// <summary>Answers <c>orc secret rotate</c> with an apply, so that a rollback can undo it.</summary>
-internal sealed class SecretRotations(ReplicatedStore store, Proposals proposals, StackCalls stacks, Func<DataKey> key)
+internal sealed class SecretRotations(ReplicatedStore store, StackCalls stacks, Func<DataKey> key)
 {
     public async Task<ApplyStackResponse> RotateAsync(
         RotateSecretRequest request, Caller caller, CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Seventh, "orc secret rotate");
         await store.ReadBarrierAsync(stop);
         var state = store.State;
         var lastApply = StackCalls.AppliesOf(state, request.Stack)[^1];

@@ -84,10 +84,10 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
         var id = service.Id;
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
-        steer.SteerRollout.OpensRoutes = request.OpensRoutes && proposals.Level >= FormatLevel.Sixth;
+        steer.SteerRollout.OpensRoutes = request.OpensRoutes;
         // A script that undoes after each failed apply must not go back twice after an automatic rollback.
         steer.SteerRollout.ConfirmsRollback = request is { Verb: RolloutVerb.RolloutUndo, ToVersion: 0 };
-        Expect(steer.SteerRollout, request.ExpectedSpecRevision);
+        steer.SteerRollout.ExpectedSpecRevision = request.ExpectedSpecRevision;
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);
         else if (request.Verb is not RolloutVerb.RolloutPause)
@@ -107,15 +107,6 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         $"service {service.Id} stays at version {service.Version}, because the cluster has rolled back version "
             + $"{left.Version} already; --to names an earlier one",
     ];
-
-    // Servers of earlier releases would ignore the field, so the leader alone compares until all of them know it.
-    private void Expect(SteerRollout steer, ulong specRevision)
-    {
-        if (proposals.Level >= FormatLevel.Fourth)
-            steer.ExpectedSpecRevision = specRevision;
-        else if (store.State.Services.GetValueOrDefault(steer.ServiceId)?.FindOtherVersion(specRevision) is { } other)
-            throw Refusals.Of(new Refusal { Kind = RefusalKind.Conflict, Message = other });
-    }
 
     // An earlier version may need a permit that the stack no longer has.
     private static void CheckUndo(Operation undo, ClusterState state, Caller caller)

@@ -67,10 +67,10 @@ internal sealed class StackCalls(
         await _expected.CheckAsync(request, caller, cancellation);
         var stack = await ResolveAsync(request, way, text, caller, cancellation);
         if (stack.Files.Needed.Count == 0)
-            return await _expected.CommitAsync(
-                request, stack, caller,
-                () => CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation),
-                cancellation);
+        {
+            _expected.Check(request, stack, caller);
+            return await CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation);
+        }
         // Nothing was applied, so the call needs no audit record.
         caller.Actor.Call = null;
         return new() { Files = stack.Files };
@@ -153,7 +153,6 @@ internal sealed class StackCalls(
 
     public async Task<Stack> RenameAsync(RenameStack request, Caller caller, CancellationToken cancellation)
     {
-        proposals.NeedLevel(FormatLevel.Fifth, "orc stack rename");
         if (StackRenames.FindObstacle(await store.ReadAsync(caller, cancellation), request) is { } obstacle)
             throw Refusals.Precondition(obstacle);
         caller.Actor.Call?.Stack = request.Name;
@@ -213,7 +212,6 @@ internal sealed class StackCalls(
     {
         if (spec is null || scope is null)
             return null;
-        proposals.NeedLevel(FormatLevel.Seventh, "an apply of some services");
         await store.ReadBarrierAsync(cancellation);
         var scoped = new ScopedApply(store.State, spec, scope, project?.Inactive ?? []);
         return scoped.FindError() is { } error ? throw Refusals.Invalid(error) : scoped;
@@ -248,12 +246,11 @@ internal sealed class StackCalls(
             Preview = stack.Preview, PreviewData = stack.PreviewData, Project = stack.Project,
             TextVersion = stack.TextVersion, HomePermits = { stack.HomePermits }, Holders = stack.Holders,
             Unstarted = { stack.Scope?.Unstarted ?? [] }, RotatedSecret = stack.RotatedSecret,
+            Way = stack.Way, IsEdit = stack.IsEdit,
         };
-        if (stack.State.FormatLevel >= FormatLevel.Fourth)
-            (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);
-        if (stack is { State.FormatLevel: >= FormatLevel.Fourth, ExpectedEdit: { } expected })
+        if (stack.ExpectedEdit is { } expected)
             put.ExpectedEdit = expected;
-        if (stack is { State.FormatLevel: >= FormatLevel.Sixth, Return: { } plan })
+        if (stack.Return is { } plan)
             put.MergeFrom(new PutStack { SkippedJobs = { plan.SkippedJobs }, IsPartial = plan.IsPartial });
         put.CountsUpdates = stack.Return?.CountsUpdates == true;
         return put;

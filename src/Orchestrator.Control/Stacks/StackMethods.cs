@@ -25,7 +25,7 @@ internal static class StackMethods
         BindSwitch(api, new StackSwitch(parts.Store, parts.Proposals));
         BindRuns(api, new Runs(parts.Store, parts.Proposals, images, parts.Leader) { Stacks = stacks });
         api.Unary<RotateSecretRequest, ApplyStackResponse>(
-            "Api/RotateSecret", new SecretRotations(parts.Store, parts.Proposals, stacks, parts.Key).RotateAsync);
+            "Api/RotateSecret", new SecretRotations(parts.Store, stacks, parts.Key).RotateAsync);
         api.Unary<PullImagesRequest, PullImagesResponse>(
             "Api/PullImages", new StackPulls(parts.Store, parts.Proposals, images).PullAsync);
         new UploadsEndpoint(relay, parts.Proposals, parts.Key, new CopyWait(parts.Store, parts.Time).WaitAsync)

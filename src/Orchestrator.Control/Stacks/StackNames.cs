@@ -22,7 +22,6 @@ internal sealed class StackNames(ReplicatedStore store, Proposals proposals, Vol
     {
         if (AccountRules.StackError(request.Stack) is { } error)
             throw Refusals.Invalid(error);
-        proposals.NeedLevel(FormatLevel.Sixth, "orc stack end");
         await store.ReadBarrierAsync(stop);
         var (state, name) = (store.State, request.Stack);
         var own = new StackBelongings(state, name);

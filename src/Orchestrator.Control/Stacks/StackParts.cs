@@ -71,7 +71,7 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         resolver.Confine(caller, state).Check(whole);
         StackResolver.Validate(whole, state, [.. resolved.Part.Contents]);
         var sent = request.DockerSpecs.IntersectBy(spec.Services.Select(service => service.Name), each => each.Key)
-            .Where(each => each.Value.Length <= DockerSpecLengthMost && state.FormatLevel >= FormatLevel.Fourth);
+            .Where(each => each.Value.Length <= DockerSpecLengthMost);
         return resolved.Part with
         {
             Spec = whole,
@@ -120,7 +120,6 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
 
     private async Task<ClusterState> ReadAsync(CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Third, "changing a part of a stack");
         await store.ReadBarrierAsync(stop);
         return store.State;
     }

@@ -13,7 +13,6 @@ internal sealed class StackPulls(ReplicatedStore store, Proposals proposals, Ima
 {
     public async Task<PullImagesResponse> PullAsync(PullImagesRequest request, Caller caller, CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Seventh, "pulling the images of a stack");
         if (request.Spec is not { Services.Count: <= SpecRules.ServicesMax } spec)
             throw Refusals.Invalid($"pull: expected a spec with up to {SpecRules.ServicesMax} services");
         await store.ReadBarrierAsync(stop);

@@ -55,7 +55,6 @@ internal sealed class StackResolver(
         Remark(FindingKind.Images, await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
-        LevelRules.Reduce(spec, state.FormatLevel);
         var renames = KeepVolumes(state, spec);
         StoredOrder.Keep(state, spec);
         var contents = StackSecrets.Seal(

@@ -25,9 +25,6 @@ internal sealed class StackSwitch(ReplicatedStore store, Proposals proposals)
     private async Task<SwitchStackResponse> SwitchAsync(
         SwitchStackRequest request, bool isStopped, Caller caller, CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Fourth, "stopping a stack");
-        if (request.Down || request.Services.Count > 0)
-            proposals.NeedLevel(FormatLevel.Seventh, "stopping single services, or freeing their ports");
         if (request.Services.Count > SpecRules.ServicesMax)
             throw Refusals.Invalid($"stack {request.Name}: name at most {SpecRules.ServicesMax} services");
         var change = new Operation

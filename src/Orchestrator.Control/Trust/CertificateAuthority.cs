@@ -33,9 +33,6 @@ public sealed class CertificateAuthority
     /// <summary>The CAs that the holder of a new certificate must trust.</summary>
     public string TrustedPem { get; }
 
-    // Servers of earlier releases would not find the mark of a revocation in a serial number with a lineage.
-    private bool WritesLineages { get; init; }
-
     public X509Certificate2 Certificate => _certificate;
     public string CertificatePem => _certificate.ExportCertificatePem();
     public string KeyPem => _certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
@@ -49,10 +46,7 @@ public sealed class CertificateAuthority
             : X509Certificate2.CreateFromPem(cluster.CaCertificatePem, cluster.CaKeyPem);
         string[] all = rotation is null ? [cluster.CaCertificatePem]
             : [cluster.CaCertificatePem, rotation.OtherCertificatePem];
-        return new(signer, cluster.Id, TrustedAuthorities.ToPem(all, cluster.AuthorityStep))
-        {
-            WritesLineages = FormatLevel.Of(cluster) >= FormatLevel.Seventh,
-        };
+        return new(signer, cluster.Id, TrustedAuthorities.ToPem(all, cluster.AuthorityStep));
     }
 
     /// <summary>Creates the next CA of a cluster. Its name is new, because open connections are told apart by the name
@@ -142,10 +136,8 @@ public sealed class CertificateAuthority
         return Credentials.FromPem(TrustedPem, certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    private byte[] NewSerial(ulong mark, string renewed)
+    private static byte[] NewSerial(ulong mark, string renewed)
     {
-        if (!WritesLineages)
-            return NewLineage(mark);
         var shared = renewed.Length > 0 ? SerialNumbers.Continue(renewed)
             : SerialNumbers.Begin(Convert.ToHexString(NewLineage(mark)));
         return Convert.FromHexString(shared + RandomNumberGenerator.GetHexString(SerialNumbers.OwnDigits));
@@ -159,7 +151,7 @@ public sealed class CertificateAuthority
         return lineage;
     }
 
-    private X509Certificate2 Sign(PublicKey key, Role role, string id, DateTimeOffset end, byte[] serial)
+    internal X509Certificate2 Sign(PublicKey key, Role role, string id, DateTimeOffset end, byte[] serial)
     {
         var request = new CertificateRequest(new CertificateSubject(role, id, _clusterId).ToName(), key, HashAlgorithmName.SHA256);
         return Sign(request, s_usages, end, serial);

@@ -16,7 +16,6 @@ internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
     public async Task<UpdateImageResponse> UpdateAsync(
         UpdateImageRequest request, Caller caller, CancellationToken stop)
     {
-        parts.Proposals.NeedLevel(FormatLevel.Fourth, "orc image update");
         var work = await parts.Leader.CurrentAsync(stop);
         var service = Lookup.Service(await parts.Store.ReadAsync(caller, stop), request.Service);
         var (state, nodes) = (parts.Store.State, work.Sessions.Images.Nodes);

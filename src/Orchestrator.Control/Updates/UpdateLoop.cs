@@ -54,7 +54,7 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
         var sources = state.Services.Values
             .Where(service => service is { Spec.AutoUpdate: not null, Removing: false, Stopped: false, Run: null })
             .Select(service => new ImageSource(state, service, work.Sessions.Images.Nodes, lookups))
-            .Where(source => state.FormatLevel >= FormatLevel.Fourth && !source.IsPinned && !source.IsLocal).ToList();
+            .Where(source => !source.IsPinned && !source.IsLocal).ToList();
         foreach (var rollback in UpdateGroups.FindRollbacks(state).ToList())
             await work.Proposals.TryProposeAsync([rollback], stop);
         foreach (var gone in _obstacles.Keys.Except(sources.Select(source => source.Service.Id)))

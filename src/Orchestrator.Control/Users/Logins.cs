@@ -86,7 +86,7 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
             throw Refusals.Precondition("the token of a stack cannot make tokens, because they would outlive it");
         (token.CreatedBy, token.UsedMs) = (caller.Name, 0);
         // A token that rotates itself stays with the person who has made it.
-        if (proposals.Level >= FormatLevel.Sixth && token.Id != caller.Login?.Id)
+        if (token.Id != caller.Login?.Id)
             token.Maker = caller.AsMaker(store.State);
         return token;
     }

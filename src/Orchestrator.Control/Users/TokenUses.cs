@@ -18,7 +18,7 @@ internal sealed class TokenUses(ReplicatedStore store, Proposals proposals)
 
     public void Note(Login login)
     {
-        if (login.Kind == LoginKind.Token && store.IsLeader && proposals.Level >= FormatLevel.Fourth
+        if (login.Kind == LoginKind.Token && store.IsLeader
             && Math.Abs(proposals.NowMs - login.UsedMs) >= PrecisionMs && _pending.TryAdd(login.Id, true))
             RecordAsync(login.Id).Detach();
     }

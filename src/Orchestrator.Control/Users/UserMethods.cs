@@ -17,7 +17,7 @@ internal static class UserMethods
         BindOidc(api, parts.Store, new(parts.Store, parts.Proposals, logins, limits, parts.Key));
         BindUsers(api, new(parts.Store, parts.Proposals, parts.Key, parts.Time));
         api.Unary<ListAuditRequest, AuditRecords>(
-            "Accounts/ListAudit", new AuditReader(parts.Store, parts.Proposals, audit).ListAsync);
+            "Accounts/ListAudit", new AuditReader(parts.Store, audit).ListAsync);
     }
 
     private static void BindLogins(MethodBinder api, Logins logins, LoginLinks links)

@@ -35,16 +35,11 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
         };
         using var target = await streams.OpenAsync(to, write, cancellation);
         var answer = VolumeStreams.AnswerAsync(to, target, cancellation);
-        var (begun, sent) = (!read.Passes, (VolumeSum?)null);
+        VolumeSum? sent = null;
         // The receiving node reports an error early if it has not enough room. Then the loop ends, and the rest is not
         // sent.
         while (!answer.IsFaulted && await data.MoveNextAsync())
         {
-            begun |= data.Current.Pass is not null;
-            if (!begun)
-                throw Refusals.Precondition(
-                    $"node {from.Hostname} runs an earlier version of orcd, which cannot copy a volume while it is in "
-                    + "use; upgrade that node first");
             if (data.Current.Ready)
                 await ContinueAsync(source, stopWriters, cancellation);
             else

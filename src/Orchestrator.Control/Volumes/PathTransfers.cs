@@ -17,8 +17,6 @@ internal static class PathTransfers
     {
         if (!DataPaths.IsPath(path))
             return;
-        if (state.FormatLevel < FormatLevel.Third)
-            throw Refusals.Precondition(LevelErrors.TooEarly("a path as the name of a volume"));
         if (!DataPaths.MayHoldData(path))
             throw Refusals.Precondition($"{path} belongs to the system, so it is neither copied nor replaced");
         if (state.Volumes.GetValueOrDefault(path)?.Copies

@@ -16,7 +16,6 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
     {
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
-        proposals.NeedLevel(FormatLevel.Fourth, "orc volume keep");
         var state = store.State;
         var (volume, _, node) = VolumeLookup.Copy(state, request.Name, request.Node);
         if (node.Status != NodeStatus.NodeReady)
@@ -55,10 +54,8 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
         if (copy.Held.Length > 0)
             throw Refusals.Precondition($"volume {volume.Name} {copy.Held}; wait until that is done");
         var call = new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeIdentify, Arrival = copy.Arrival };
-        // An agent of an earlier release does not know the request, and checks the arrival at the next start.
-        var found = (await streams.AskAsync(node, call, cancellation)).Found
-            ?? new FoundFiles { Exist = true, Arrival = copy.Arrival };
-        return !found.Exist || !DataIdentities.IsGood(found.Identity) ? null
+        var found = (await streams.AskAsync(node, call, cancellation)).Found;
+        return found is not { Exist: true } || !DataIdentities.IsGood(found.Identity) ? null
             : new KeepVolume { Name = volume.Name, NodeId = node.Id, Arrival = found.Arrival, Found = found.Identity };
     }
 

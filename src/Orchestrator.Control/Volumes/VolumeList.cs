@@ -60,8 +60,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
         if (caller.DryRun is { } dryRun)
             dryRun.AddRemoval("volume", volume.Name, $"on {node.Hostname}, {DescribeFiles(volume, isUp)}");
-        // An agent of an earlier release knows no paths, and has no record of one to remove.
-        else if (isUp && !(DataPaths.IsPath(volume.Name) && VolumeStreams.IsOfEarlierRelease(node)))
+        else if (isUp)
             await RemoveFilesAsync(work, volume, node, cancellation);
         // A removed node may still have old data of a volume, which the cluster can no longer delete. The user confirms
         // with --force that these files are gone, so they are not reported as left over.

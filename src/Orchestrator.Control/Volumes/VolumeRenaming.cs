@@ -20,7 +20,6 @@ internal sealed class VolumeRenaming(ReplicatedStore store, Proposals proposals,
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
-        proposals.NeedLevel(FormatLevel.Fifth, "orc volume rename");
         var (name, to) = (VolumeLookup.NameOf(request.Name), Check(VolumeLookup.NameOf(request.To)));
         var (changes, progress) = (new VolumeProposals(proposals, work, caller.Actor), new TransferProgress(responses));
         if (DataPaths.IsPath(name) || DataPaths.IsPath(to))

@@ -11,8 +11,6 @@ namespace Orchestrator.Control.Volumes;
 /// unless each archive has its end.</summary>
 internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, TransferProgress progress)
 {
-    private const int EmptyTarBytes = 1024;
-
     private readonly VolumeStreams _streams = new VolumeStreams(work.Streams);
 
     /// <summary>True if the replicas run on until the files have arrived, as far as the nodes allow that.</summary>
@@ -52,23 +50,19 @@ internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, Tr
         return parts.ConvertAll(part => part.Sum!);
     }
 
-    /// <summary>Returns null for an agent of an earlier release.</summary>
-    public async Task<VolumePlace?> LocateAsync(RestorePlace place, CancellationToken cancellation)
+    public async Task<VolumePlace> LocateAsync(RestorePlace place, CancellationToken cancellation)
     {
         var call = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeLocate };
         return (await _streams.AskAsync(place.Node, call, cancellation)).Place;
     }
 
-    /// <summary>Fails if the node would refuse a restore. Returns null for an agent of an earlier release.</summary>
-    public async Task<VolumePlace?> CheckAsync(RestorePlace place, CancellationToken cancellation)
+    /// <summary>Fails if the node would refuse a restore.</summary>
+    public async Task<VolumePlace> CheckAsync(RestorePlace place, CancellationToken cancellation)
     {
         PathTransfers.Check(work.Store.State, place.Volume, place.Replaces, place.Node);
         var call = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeCheck };
         call.Replaces = PathTransfers.Replaces(work.Store.State, place.Volume, place.Node);
-        var found = (await _streams.AskAsync(place.Node, call, cancellation)).Place;
-        if (found is null)
-            await TryAsync(place, cancellation);
-        return found;
+        return (await _streams.AskAsync(place.Node, call, cancellation)).Place;
     }
 
     // The present files stay until the new ones are complete, so a disk that is too small would only fill up.
@@ -79,23 +73,6 @@ internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, Tr
                 $"volume {tar.Place.Volume} needs {Amount.Bytes(tar.NeededBytes)} beside its present files, but "
                 + $"{tar.Place.Node.Hostname} has {Amount.Bytes(found.FreeBytes - takenBytes)}"
                 + $"{(takenBytes > 0 ? " beside the other new volumes" : "")}; make room there, and try again");
-    }
-
-    // An agent of an earlier release examines its place only when a tar arrives. So it gets an empty one.
-    private async Task TryAsync(RestorePlace place, CancellationToken cancellation)
-    {
-        VolumeData[] tar =
-            [new VolumeData { Tar = ByteString.CopyFrom(new byte[EmptyTarBytes]) }, new VolumeData { End = true }];
-        using var transfer = work.Get<RunningTransfers>().Begin(work.Store.State);
-        var arrival = transfer.NewArrival();
-        try
-        {
-            await ReceiveAsync(new RestoredTar(place, tar.ToAsyncEnumerable()), WriteOf(place, arrival), cancellation);
-        }
-        finally
-        {
-            await TellAsync(place, arrival, VolumeVerb.VolumeDecline);
-        }
     }
 
     private Task<string?> TellAsync(RestorePlace place, string arrival, VolumeVerb verb) => VolumeTransfers.TryAskAsync(
@@ -117,11 +94,11 @@ internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, Tr
     }
 
     // The new files of a path arrive inside of it, where its containers could tamper with them. So they wait on the
-    // agent's disk. Without room there, and on an agent of an earlier release, the files arrive after the stop.
+    // agent's disk. Without room there, the files arrive after the stop.
     private async Task ReceiveEarlyAsync(Part part, List<Part> all, CancellationToken cancellation)
     {
         var (place, write) = (part.Place, WriteOf(part.Place, part.Arrival));
-        if (place.Replaces?.Id != place.Node.Id || (!part.IsPath && part.Found is { WritesEarly: true }))
+        if (place.Replaces?.Id != place.Node.Id || !part.IsPath)
         {
             write.WhileUsed = true;
             part.Sum = await ReceiveAsync(part.Tar, write, cancellation);
@@ -129,8 +106,7 @@ internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, Tr
         }
         var stage = place with { Volume = part.Stage };
         var waiting = all.Where(each => each.IsPath && each.Place.Node.Id == place.Node.Id);
-        if (part.Found is not { WritesEarly: true }
-            || (await LocateAsync(stage, cancellation))?.FreeBytes < 2 * waiting.Sum(each => each.Tar.NeededBytes))
+        if ((await LocateAsync(stage, cancellation)).FreeBytes < 2 * waiting.Sum(each => each.Tar.NeededBytes))
             return;
         try
         {

@@ -43,10 +43,6 @@ internal sealed class VolumeStreams(AgentStreams streams)
                     ? throw new NodeRefusalException($"node {node.Hostname}: {data.Error}") : data;
     }
 
-    /// <summary>Returns whether the agent knows neither paths as volumes nor names that are not UTF-8.</summary>
-    public static bool IsOfEarlierRelease(Node node) =>
-        System.Version.TryParse(node.Description?.Version, out var version) && version < new System.Version(0, 3);
-
     /// <summary>Reads until the node ends the stream, and returns its last message.</summary>
     public static async Task<VolumeData> AnswerAsync(Node node, AgentStream stream, CancellationToken cancellation)
     {

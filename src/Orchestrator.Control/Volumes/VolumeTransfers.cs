@@ -85,7 +85,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         try
         {
             var read = VolumeSnapshots.Read(volume, copy, unused: !stops);
-            (read.Passes, read.TextNames) = (stops, VolumeStreams.IsOfEarlierRelease(to));
+            read.Passes = stops;
             var nodes = new NodeToNode(streams, from, to, progress)
             {
                 Replaces = PathTransfers.Replaces(store.State, volume.Name, to),

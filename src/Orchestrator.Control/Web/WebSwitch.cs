@@ -18,9 +18,6 @@ internal sealed class WebSwitch(ReplicatedStore store, Proposals proposals, Iden
 
     public async Task<WebStatus> SetAsync(WebListener listener, Caller caller, CancellationToken cancellation)
     {
-        proposals.NeedLevel(FormatLevel.Third, "the HTTP API");
-        if (listener.Url.Length > 0)
-            proposals.NeedLevel(FormatLevel.Sixth, "the dashboard's address");
         if ((FindError(listener) ?? FindConflict(listener.Port, store.State)) is { } error)
             throw Refusals.Invalid(error);
         if (listener.Certificate.Length > 0)

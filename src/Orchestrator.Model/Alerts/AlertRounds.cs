@@ -27,13 +27,10 @@ public sealed class AlertRounds
             || nowMs - _unservedSince[AlertRules.KeyOf(finding)] >= SlowStartMs);
         var all = findings.Concat(late).Concat(FindUnconfirmed(state, findings))
             .Concat(_losses.Next(state, findings, nowMs)).Concat(Failovers.In(state, nowMs));
-        // Servers of earlier releases would drop the weight.
-        var hasWeights = FormatLevel.Of(state.Cluster) >= FormatLevel.Fourth;
         // The next owner of a name must not learn of the problems that its former stack had.
         if (state.Cluster?.EndedNames.Count > 0)
             Tracker.Forget(stack => EndedNames.EndOf(state, stack));
-        return Tracker.Next(
-            state.Alerts, hasWeights ? all : all.Select(WithoutWeight), nowMs);
+        return Tracker.Next(state.Alerts, all, nowMs);
     }
 
     // A replica on a silent node still counts as serving, but nobody knows whether it does.
@@ -45,6 +42,4 @@ public sealed class AlertRounds
         where !findings.Where(each => each is { Subject: "service", Part: "" }).Select(AlertRules.KeyOf)
             .Contains(AlertRules.KeyOf(alert.Finding))
         select alert.Finding;
-
-    private static Finding WithoutWeight(Finding finding) => new Finding(finding) { Outage = false };
 }

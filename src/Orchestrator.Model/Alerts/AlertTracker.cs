@@ -95,7 +95,7 @@ public sealed class AlertTracker
         };
     }
 
-    // Servers of earlier releases do not know these fields, and each leader finds them again in its first round.
+    // Each leader finds these fields again in its first round, so the state does not need them.
     private static Alert ToStore(Alert alert) => new Alert(alert)
     {
         Finding = new Finding(alert.Finding) { RemedyKind = RemedyKind.Unknown, ReplicaId = "" },

@@ -10,7 +10,7 @@ internal static class BackupChanges
     public static Refusal? Apply(Draft draft, Operation operation)
     {
         if (draft.Level < FormatLevel.Second)
-            return Refuse.Conflict(BackupTimes.LevelError);
+            return Refuse.Conflict(LevelErrors.TooEarly("backups"));
         if (draft.Cluster?.Clone() is not { } next)
             return Refuse.NotFound("cluster: there is none yet");
         var refusal = operation.KindCase switch

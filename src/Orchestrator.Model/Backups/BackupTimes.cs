@@ -8,8 +8,6 @@ public static class BackupTimes
 {
     public const int KeepMost = 10_000;
 
-    public const string LevelError = "a server of an earlier release cannot make backups; upgrade all servers first";
-
     private const long MinuteMs = 60_000, RetryMs = 10 * MinuteMs, LeastMs = MinuteMs, DayMs = 1440 * MinuteMs;
     private const int CheckEvery = 7;
 
@@ -46,8 +44,8 @@ public static class BackupTimes
         (NextMs(state.Cluster?.Backups) <= nowMs || LacksOwnBackup(state.Cluster)) && MayWrite(state);
 
     /// <summary>Returns whether the state has changed since its last backup. A place that fails gets a pause.</summary>
-    public static bool HasUnsavedChange(ClusterState state, long nowMs) => state.FormatLevel >= FormatLevel.Sixth
-        && state.Cluster?.Backups is { Plan: not null, Done: not null } record && MayWrite(state)
+    public static bool HasUnsavedChange(ClusterState state, long nowMs) =>
+        state.Cluster?.Backups is { Plan: not null, Done: not null } record && MayWrite(state)
         && (record.Latest is { Error.Length: > 0 } failed ? nowMs >= failed.AtMs + MinuteMs
             : (record.Latest ?? record.Done).StateDigest != RecoveryDigest.Of(state));
 

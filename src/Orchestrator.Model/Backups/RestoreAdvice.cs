@@ -15,7 +15,7 @@ public static class RestoreAdvice
             return $"`orc volume restore {volume.Name}{(HasSeveral(volume) ? $"@{hostname}" : "")} FILE "
                 + $"--node {target}`";
         var isGivenUp = copy.RemovedNode.Length > 0 || state.Cluster.WaitingStacks.Contains(volume.Stack);
-        var command = isGivenUp && state.Stacks.ContainsKey(volume.Stack) && state.FormatLevel >= FormatLevel.Fifth
+        var command = isGivenUp && state.Stacks.ContainsKey(volume.Stack)
             ? $"orc cluster restore {volume.Stack}"
             : $"orc volume backup restore {VolumeSchedules.NameOf(schedule)} --node {target}";
         var place = schedule.Record.Plan.Place;

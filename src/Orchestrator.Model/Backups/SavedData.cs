@@ -47,12 +47,12 @@ public sealed class SavedData
     /// <summary>Returns the schedule, followed by those whose backups are made with it. Only schedules with the same
     /// times are joined, because additional backups would shorten the history of the rarer one.</summary>
     public List<VolumeSchedule> GroupOf(VolumeSchedule schedule) =>
-        _state.FormatLevel < FormatLevel.Fifth || Find(schedule) is not { } data ? [schedule]
+        Find(schedule) is not { } data ? [schedule]
         : [schedule, .. CompanionsOf(data).Where(other => HasTimesOf(other, data)).Select(other => other.Schedule!)];
 
     /// <summary>Returns the other data of the stack that is saved at the same times.</summary>
     public IEnumerable<DataCopy> PeersOf(DataCopy data) =>
-        _state.FormatLevel < FormatLevel.Fifth || data is { Schedule: null } or { Stack: "" } ? []
+        data is { Schedule: null } or { Stack: "" } ? []
         : Copies.Where(other => other != data && other.Stack == data.Stack && HasTimesOf(other, data));
 
     /// <summary>Returns the data of the same writers that a backup of this schedule does not include.</summary>

@@ -13,7 +13,7 @@ public static class OpenQuestions
     /// <summary>Returns the operations that record the questions of a change.</summary>
     public static IEnumerable<Operation> Record(
         ClusterState state, IEnumerable<ChangeFinding> findings, Func<ChangeFinding, bool> isAccepted, long nowMs) =>
-        from finding in state.FormatLevel >= FormatLevel.Sixth ? findings : []
+        from finding in findings
         where finding.Weight == FindingWeight.Question
         group finding by finding.Stack into asked
         let note = new NoteQuestions

@@ -26,8 +26,7 @@ public static class BackupChecks
 
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs)
     {
-        // Below level 2, the state cannot record backups, so nobody knows whether there are some.
-        if (state.Cluster is not { IsDrill: false } cluster || state.FormatLevel < FormatLevel.Second)
+        if (state.Cluster is not { IsDrill: false } cluster)
             return [];
         var saved = new Lazy<SavedData>(() => new SavedData(state));
         IEnumerable<Finding> FindingsOf(VolumeSchedule each) =>

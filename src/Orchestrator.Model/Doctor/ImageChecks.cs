@@ -60,6 +60,6 @@ public static class ImageChecks
         [.. manifest.NodeIds.Select(id => state.Nodes[id]).Where(CopyRules.IsLive)];
 
     private static bool CanBeCopied(ClusterState state, RegistryManifest manifest) => state.Nodes.Values.Any(node =>
-        CopyRules.CanKeep(node) && !manifest.NodeIds.Contains(node.Id)
+        CopyRules.IsLive(node) && !manifest.NodeIds.Contains(node.Id)
         && manifest.Failed.All(failed => failed.NodeId != node.Id));
 }

@@ -8,7 +8,7 @@ public static class EgressLists
     /// <summary>The limits of <see cref="EgressRefusals"/> in one report of a node.</summary>
     public const int ReportedServicesMost = 100, TargetsMost = 5, TargetLengthMost = 253;
 
-    /// <summary>The name of the entry for the internet in errors. It needs format level 5.</summary>
+    /// <summary>The name of the entry for the internet in errors.</summary>
     public const string InternetFeature = "the egress entry '*'";
 
     public static bool HasInternet(EgressList? list) =>

@@ -19,7 +19,7 @@ public static class EndpointReport
             Service = service.Name,
             Addresses = { endpoint.Networks.Select(n => AddressOf(state, n)) },
             Ports = { endpoint.Ports },
-            Http = { endpoint.Http.Select(r => r.ForUsers()) },
+            Http = { endpoint.Http },
             Backends = { state.ReplicasOf(service.Id).All.Where(r => r.IsLive()).OrderBy(r => r.Slot).ThenBy(r => r.CreatedMs).Select(r => BackendOf(state, r, serving.GetValueOrDefault(r.Id))) },
         };
     }

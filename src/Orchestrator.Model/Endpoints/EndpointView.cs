@@ -85,7 +85,7 @@ public static class EndpointView
     private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)
     {
         endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
-        endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
+        endpoint.Http.AddRange(spec.Http.Select(r => r.Ordered ? WithCertificate(r, service) : r));
     }
 
     // During a blue-green rollout, clients must still reach the version with the traffic. So ports, routes and aliases

@@ -71,13 +71,12 @@ public static class PortReports
 
     public static string Describe(IEnumerable<int> missing) => $"it does not listen on port {missing.First()}";
 
-    /// <summary>Cuts the ports in the given copy to those that a node may report at this format level.</summary>
-    internal static void Limit(Observed report, int level)
+    /// <summary>Cuts the ports in the given copy to those that a node may report.</summary>
+    internal static void Limit(Observed report)
     {
         foreach (var ports in new[] { report.OpenPorts, report.MissingPorts })
         {
-            var kept = ports.Where(port => port is > 0 and <= ushort.MaxValue && level >= FormatLevel.Sixth)
-                .Take(MaxPorts).ToList();
+            var kept = ports.Where(port => port is > 0 and <= ushort.MaxValue).Take(MaxPorts).ToList();
             ports.Clear();
             ports.Add(kept);
         }

@@ -43,8 +43,7 @@ public static class LoneServer
             && server.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal));
 
     private static bool CanExtend(ClusterState state, Node owner, Node standby) =>
-        state.FormatLevel >= FormatLevel.Fourth && LeaseExtensions.IsPossible(owner, standby)
-        && !IsOnServer(state, standby);
+        LeaseExtensions.IsPossible(owner, standby) && !IsOnServer(state, standby);
 
     private static string? Describe(ClusterState state, IEnumerable<ServiceSpec> specs)
     {

@@ -46,9 +46,9 @@ public sealed class NodeJudge(ClusterState state, SilenceLimits limits, long now
             ? Change(node, NodeStatus.NodeReady, silentMs) : null;
     }
 
-    private NodeStatusChange Change(Node node, NodeStatus status, long silentMs) => new()
+    private static NodeStatusChange Change(Node node, NodeStatus status, long silentMs) => new()
     {
-        NodeId = node.Id, Status = status, SilentMs = state.FormatLevel >= FormatLevel.Fifth ? silentMs : 0,
+        NodeId = node.Id, Status = status, SilentMs = silentMs,
     };
 
     private static bool IsSearching(NodeSigns signs) => !signs.Silence.WasHeard || signs.HasLostServer;

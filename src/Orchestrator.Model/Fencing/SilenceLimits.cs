@@ -21,10 +21,8 @@ public sealed record SilenceLimits(long SilentMs, long DownMs, long JobLostMs)
     public static SilenceLimits Of(ClusterState state, long flagMs = 0)
     {
         var set = state.Cluster?.Silence ?? new SilenceSettings();
-        // The state of an earlier format level cannot tell silent nodes from those that are down.
-        var usualDownMs = state.FormatLevel < FormatLevel.Fifth ? Default.SilentMs : Default.DownMs;
         var silentMs = FirstSet(set.SilentAfterMs, flagMs, Default.SilentMs);
-        var downMs = FirstSet(set.DownAfterMs, flagMs, Math.Max(usualDownMs, silentMs));
+        var downMs = FirstSet(set.DownAfterMs, flagMs, Math.Max(Default.DownMs, silentMs));
         return new(Math.Min(silentMs, downMs), downMs, FirstSet(set.JobLostAfterMs, Default.JobLostMs));
     }
 

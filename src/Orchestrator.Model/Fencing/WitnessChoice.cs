@@ -24,7 +24,7 @@ public static class WitnessChoice
         if (limits.IsOneStep || suspects.Count == 0)
             return [];
         var witnesses = all.Where(signs => signs.HasSession && !IsLate(signs)).Select(signs => signs.NodeId)
-            .Where(id => state.Nodes.GetValueOrDefault(id)?.Description?.TriesPeers == true).ToList();
+            .Where(state.Nodes.ContainsKey).ToList();
         return
             from suspect in suspects.Index()
             from number in Enumerable.Range(0, Math.Min(WitnessesMost, witnesses.Count))

@@ -38,9 +38,7 @@ public static class BuildNodes
 
     /// <summary>Returns the reason why a node cannot answer the calls of a client, or null if it can.</summary>
     public static string? FindObstacle(Node node) =>
-        node.Status != NodeStatus.NodeReady ? $"node {node.Hostname} is down"
-        : node.Description?.RelaysCalls != true ? $"the agent of node {node.Hostname} is too old for this; upgrade it"
-        : null;
+        node.Status != NodeStatus.NodeReady ? $"node {node.Hostname} is down" : null;
 
     public static string? FindObstacle(Node node, Isolation level) => FindObstacle(node)
         ?? (NodeOffers.FindObstacle(node, level) is { } obstacle

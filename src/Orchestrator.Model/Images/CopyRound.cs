@@ -21,7 +21,7 @@ internal sealed class CopyRound
         _live = NodesWhere(n => CopyRules.IsLive(n) && n.RestoreId == restoreId);
         _lasting = NodesWhere(n => n.Availability == Availability.Active
             && (n.Status != NodeStatus.NodeDown || nowMs - n.StatusSinceMs < lostAfterMs));
-        _bytes = state.Nodes.Values.Where(CopyRules.CanKeep)
+        _bytes = state.Nodes.Values.Where(CopyRules.IsLive)
             .ToDictionary(n => n.Id, n => state.Registry.On(n.Id).Bytes, StringComparer.Ordinal);
     }
 

@@ -14,10 +14,6 @@ public static class CopyRules
     public static bool IsLive(Node? node) =>
         node is { Status: NodeStatus.NodeReady, Availability: Availability.Active };
 
-    /// <summary>Returns whether the node can fetch content for the registry. Agents of the first release cannot. They
-    /// are recognised by not being able to pull images ahead.</summary>
-    public static bool CanKeep(Node node) => IsLive(node) && node.Description?.PullsAhead == true;
-
     /// <summary>Returns whether the node may delete the manifest, because enough other live nodes have it.</summary>
     internal static bool MayRelease(
         RegistryManifest manifest, string nodeId, Func<string, Node?> find, Cluster? cluster) =>

@@ -23,7 +23,7 @@ public static class KeptManifests
     /// ignored, because the node may have deleted the content since.</summary>
     /// <param name="manifest">The manifest.</param>
     /// <param name="nodeId">The node.</param>
-    /// <param name="revision">The revision in the report; 0: the node is of an earlier release.</param>
+    /// <param name="revision">The revision in the report. It is 0 in log entries of early releases.</param>
     public static bool IsLate(RegistryManifest manifest, string nodeId, ulong revision) =>
         revision != 0 && revision < SinceWhen(manifest, nodeId);
 

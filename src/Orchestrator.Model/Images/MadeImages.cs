@@ -25,8 +25,6 @@ public static class MadeImages
         ClusterState state, IReadOnlyDictionary<string, SharingNode> nodes, IEnumerable<ContainerSpec> users,
         Func<string, string> complete)
     {
-        if (state.FormatLevel < FormatLevel.Third)
-            return [];
         var reported = (from node in nodes
                         where state.Nodes.ContainsKey(node.Key)
                         from image in node.Value.Images

@@ -23,7 +23,7 @@ internal static class RegistryChanges
             _ => null,
         };
         return apply is null ? Refuse.Invalid("the change holds an operation of a kind that this server does not know")
-            : draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.RegistryError)
+            : draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.TooEarly("the registry"))
             : apply();
     }
 

@@ -4,17 +4,15 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Isolating;
 
 /// <summary>Compares the limits of replicas, which are their level and their egress lists, with those of their
-/// version. From format level 5, a version keeps its number when these change.</summary>
+/// version. A version keeps its number when these change.</summary>
 public static class ReplicaLimits
 {
     /// <summary>Returns the spec with which a replica of the same version would start now.</summary>
     public static ServiceSpec SpecFor(ClusterState state, Service service, Replica replica) =>
-        state.FormatLevel < FormatLevel.Fifth ? replica.Spec
-            : WithLimits(replica.Spec, VersionOf(state.Accounts, service, replica));
+        WithLimits(replica.Spec, VersionOf(state.Accounts, service, replica));
 
     public static bool AreOld(ClusterState state, Service service, Replica replica) =>
-        state.FormatLevel >= FormatLevel.Fifth
-        && !replica.Spec.HasLimitsOf(VersionOf(state.Accounts, service, replica));
+        !replica.Spec.HasLimitsOf(VersionOf(state.Accounts, service, replica));
 
     /// <summary>Returns the replicas that the cluster will replace because of their limits.</summary>
     public static IEnumerable<Replica> ToReplace(ClusterState state, Service service) => RunsToItsEnd(state, service)

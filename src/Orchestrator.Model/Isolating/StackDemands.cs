@@ -10,11 +10,6 @@ public static class StackDemands
     /// <summary>The name of the policy whose demands hold for all stacks, also for later ones.</summary>
     public const string AllStacks = "*";
 
-    public const string CommonFeature = "a level or a list for all stacks";
-
-    public static bool NeedsFifthLevel(UpdatePolicyRequest request) => request is { Demands.HasExempt: true }
-        or { Stack: AllStacks, Demands: { HasIsolation: true } or { Egress: not null } };
-
     /// <summary>Returns the level and the list that hold for a stack or a preview.</summary>
     public static Demands DemandsOn(this AccountRecords accounts, string stack)
     {

@@ -41,7 +41,7 @@ internal static class NetworkChanges
             return Refuse.Conflict($"network {id}: {obstacle}, as containers on it keep the addresses that they have; give the network another name");
         if (spec.Encrypted && !known.Encrypted && draft.Nodes.FirstOrDefault(n => n.Description.WireguardKey.Length == 0) is { } plain)
             return Refuse.Conflict($"network {id}: it cannot become encrypted, as containers on node {plain.Hostname} would be cut off: "
-                + (plain.Description.OwnAddresses.Count == 0 ? "its agent is of an earlier version; upgrade it first" : "its kernel has no WireGuard; give the network another name, or remove that node"));
+                + "its kernel has no WireGuard; give the network another name, or remove that node");
         (wanted.Vni, wanted.Subnet, wanted.Ipv6Subnet, wanted.Revision) = (known.Vni, known.Subnet, known.Ipv6Subnet, known.Revision);
         wanted.Shares.AddRange(known.Shares);
         wanted.Closed = known.Closed;

@@ -28,8 +28,6 @@ public sealed class NodeConditions(ClusterState state, IReadOnlyDictionary<strin
 
     public IReadOnlyList<Operation> FindChanges()
     {
-        if (state.FormatLevel < FormatLevel.Sixth)
-            return [];
         var found = state.Nodes.Values.Where(node => node.Answers())
             .Select(node => (Node: node, Condition: Find(node))).ToList();
         var hasFitNode = found.Exists(each => each.Condition is null && !each.Node.IsDraining());

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Placement;
 
@@ -11,14 +10,6 @@ namespace Orchestrator.Model.Placement;
 /// <param name="Accepts">Returns whether the node passes.</param>
 internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 {
-    private static readonly Filter s_runsHooks = new Filter(
-        "has an agent of an earlier version, which cannot run post_start or pre_stop",
-        c => c.Node.Description?.RunsHooks == true);
-
-    private static readonly Filter FillsVariables = new Filter(
-        $"has an agent of an earlier version, which does not know {SecretEnvironment.Key}",
-        c => c.Node.Description?.FillsVariables == true);
-
     /// <summary>The network that has no free address on the refused nodes. It is empty if the filter refuses nodes for
     /// another reason.</summary>
     public string FullNetwork { get; init; } = "";
@@ -79,10 +70,6 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
         filters.AddRange((spec.Reservations?.Generic ?? []).OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => OfGeneric(g.Key, g.Value)));
         if (spec.Container is { Gpus.Length: > 0 })
             filters.Add(HasGpu);
-        if (spec.Container.NamedHooks().Any())
-            filters.Add(s_runsHooks);
-        if (spec.Container is { SecretEnvironment.Count: > 0 })
-            filters.Add(FillsVariables);
         filters.AddRange(Candidate.HostPortsOf(spec).Select(OfHostPort));
         return filters;
     }

@@ -49,14 +49,7 @@ internal sealed class NetworkPlaces(ClusterState state)
     {
         yield return state.AllInTunnel() ? s_hasWireGuard : s_isReachable;
         if (state.Networks[id].Encrypted)
-        {
-            yield return new Filter($"has an agent of an earlier version, which cannot encrypt network {id}", c => c.Node.Description.OwnAddresses.Count > 0);
             yield return new Filter($"lacks WireGuard in its kernel, by which network {id} is encrypted", c => c.Node.Description.WireguardKey.Length > 0);
-        }
-        if (state.Networks[id].Closed)
-            yield return new Filter(
-                $"has an agent of an earlier version, which cannot close network {id}",
-                c => c.Node.Description.KnowsPreviews);
         if (state.Networks[id].Ipv6Subnet.Length > 0)
             yield return new Filter($"lacks IPv6 in its kernel, which network {id} has", c => c.Node.Description.Ipv6);
         yield return new Filter($"has no address left in network {id}", c => RoomIn(id).HasRoom(c)) { FullNetwork = id };

@@ -26,8 +26,6 @@ public static class StackValidation
             return unknown;
         if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
             return options;
-        if (LevelRules.Errors(spec, state.FormatLevel).ToList() is { Count: > 0 } early)
-            return early;
         if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)
             return standbys;
         var ports = ClusterPorts.Of(state.Cluster);

@@ -10,7 +10,7 @@ public static class BuildDemands
     /// <summary>Returns the demands for the build of an untrusted preview, unless its owner demands more. A stranger's
     /// build needs packages from the internet, but must not read the private network.</summary>
     public static Demands OfStranger(ClusterState state, string stack, Login? caller, bool distrusts) =>
-        state.FormatLevel < FormatLevel.Fifth || PreviewPermits.IsTrusted(state, stack, caller, distrusts)
+        PreviewPermits.IsTrusted(state, stack, caller, distrusts)
             ? new Demands()
             : new Demands { Isolation = Isolation.User, Egress = new EgressList { Allowed = { "*" } } };
 

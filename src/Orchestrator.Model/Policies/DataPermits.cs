@@ -7,7 +7,7 @@ public static class DataPermits
 {
     public const string Data = "preview:data", Outside = "preview:outside", SecretKind = "preview-secret";
 
-    /// <summary>Opens the published ports of previews with data. It needs format level 5.</summary>
+    /// <summary>Opens the published ports of previews with data.</summary>
     public const string Ports = "preview:ports";
 
     /// <summary>Returns whether the change gives away only what the stack has, so that its own owner may make it.

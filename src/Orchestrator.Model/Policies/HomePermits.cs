@@ -11,7 +11,7 @@ public static class HomePermits
 
     public static IReadOnlyList<string> Find(ClusterState state, StackSpec spec)
     {
-        if (state.FormatLevel < FormatLevel.Fifth || PreviewNames.IsPreview(spec.Name))
+        if (PreviewNames.IsPreview(spec.Name))
             return [];
         // The cluster's owner needs no permit, so only the mounts and the records of volumes show its paths.
         var ofOthers = state.Services.Values.Where(service => service.Stack != spec.Name)

@@ -8,7 +8,7 @@ public static class Permits
     public const int Most = 200;
     private const int LengthMost = 500;
 
-    /// <summary>Lets routes use a secret that containers may not read. It needs format level 5.</summary>
+    /// <summary>Lets routes use a secret that containers may not read.</summary>
     public const string Certificate = "certificate";
 
     /// <summary>The kinds of permits, with a word for the value of those that have one.</summary>

@@ -23,8 +23,6 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
            select Stem(service.Stack, name),
     ];
 
-    private string CertificateKind => state.FormatLevel >= FormatLevel.Fifth ? Permits.Certificate : "secret";
-
     public IEnumerable<Need> Find() =>
     [
         .. spec.Services.SelectMany(service => At($"service {service.Name}", Of(service))),
@@ -75,7 +73,7 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         .. service.Networks.SelectMany(attachment => Of(service, attachment)),
         .. SecretUsers.ReadableVersionsIn(service).SelectMany(OfVersion),
         .. service.Http.SelectMany(route => OfVersion(route.CertificateVersion))
-            .Select(need => need.Kind == "secret" ? need with { Kind = CertificateKind } : need),
+            .Select(need => need.Kind == "secret" ? need with { Kind = Permits.Certificate } : need),
         .. service.Http.Where(IsContested).Select(route => new Need("x-orc-http", "host", route.Host)),
         .. service.Http.Select(route => route.Options?.ForwardAuth).OfType<ForwardAuth>().SelectMany(Of),
     ];
@@ -147,7 +145,7 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         var isCertificate = spec.Preview?.Tls == secret.Name || routes.Exists(each => each.Certificate == secret.Name);
         var isRead = routes.SelectMany(RouteFacts.OptionSecrets).Any(used => used.Name == secret.Name)
             || spec.Services.SelectMany(each => each.Container?.Secrets ?? []).Any(used => used.Source == secret.Name);
-        return secret.Kind == SecretKind.Secret && isCertificate && !isRead ? CertificateKind : KindOf(secret.Kind);
+        return secret.Kind == SecretKind.Secret && isCertificate && !isRead ? Permits.Certificate : KindOf(secret.Kind);
     }
 
     // The name of another stack's secret must not be shown.

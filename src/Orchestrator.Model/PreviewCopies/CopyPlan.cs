@@ -14,8 +14,6 @@ public sealed record CopyPlan(IReadOnlyList<CopyStep> Steps, string? Obstacle = 
 
     public static CopyPlan Create(ClusterState state, Stack preview)
     {
-        if (state.Nodes.Values.FirstOrDefault(n => IsReady(n) && !n.Description.KnowsPreviews) is { } old)
-            return Hopeless($"node {old.Hostname} runs an earlier release, and needs `orc upgrade`");
         var sources = new List<CopySource>();
         foreach (var wanted in preview.PreviewData.Volumes)
         {

@@ -44,7 +44,7 @@ public sealed class ExistingData
     // A bound volume is left out, because the same files on several nodes must not refuse its apply.
     private static IEnumerable<string> PathsOf(string stack, ServiceSpec spec) =>
         Enumerable.Range(1, Math.Clamp(spec.Replicas, 1, SlotsMost))
-            .SelectMany(slot => DataPaths.Written(stack, spec, slot, FormatLevel.Fifth))
+            .SelectMany(slot => DataPaths.WrittenBinds(stack, spec, slot))
             .Distinct(StringComparer.Ordinal);
 
     private List<Node> NodesFor(ServiceSpec spec)
@@ -87,8 +87,8 @@ public sealed class ExistingData
             return;
         var problem = $"service {writer.Spec.Name}: {NodeAnswers.Names(silent)} does not answer, and may have files at "
             + path;
-        // The agents of the first releases can never answer.
-        if (isFound || silent.Find(node => node.Description?.RelaysCalls == true) is not { } first)
+        var first = silent[0];
+        if (isFound)
             Warnings.Add($"{problem}, which the service does not get");
         else
             Errors.Add($"{problem}; apply again when it is back, or begin without it: add `deploy: {{placement: "

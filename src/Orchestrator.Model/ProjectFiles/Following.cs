@@ -102,7 +102,7 @@ public sealed class Following(
         if (!answers.HasAnswered(node) || IsData(node))
             return null;
         if (FactsOf(node) is not { } facts)
-            return $"the agent of node {node.Hostname} is too old for this; run `orc upgrade`";
+            return $"node {node.Hostname} has not described this directory; apply again";
         return facts.Obstacle.Length == 0 ? null : InTheWay(node, facts);
     }
 

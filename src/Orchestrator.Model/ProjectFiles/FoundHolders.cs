@@ -9,11 +9,11 @@ public static class FoundHolders
 {
     /// <summary>Returns the paths and the volumes about which the nodes must be asked.</summary>
     public static IEnumerable<string> NamesOf(ClusterState state, StackSpec stack) =>
-        (state.FormatLevel < FormatLevel.Sixth ? [] : stack.Services).SelectMany(HeldData.MountedBy)
+        stack.Services.SelectMany(HeldData.MountedBy)
             .Distinct(StringComparer.Ordinal).Where(name => !HeldData.IsRecorded(state, name))
-            .Union(BoundOf(state, stack));
+            .Union(BoundOf(stack));
 
-    public static HolderList? Of(ClusterState state, StackSpec stack, NodeAnswers answers)
+    public static HolderList Of(ClusterState state, StackSpec stack, NodeAnswers answers)
     {
         var earlier = (state.Stacks.GetValueOrDefault(stack.Name)?.Holders ?? []).ToLookup(data => data.Name);
         bool Has(Node node, string name) => answers.HasAnswered(node) ? answers.Has(node, name)
@@ -24,11 +24,11 @@ public static class FoundHolders
         var found = from name in NamesOf(state, stack)
                     let nodes = state.Nodes.Values.Where(node => Has(node, name)).Select(node => node.Id).ToList()
                     where nodes.Count > 0 && (!DataPaths.IsPath(name) || IsRare(name)
-                        || BoundOf(state, stack).Contains(name))
+                        || BoundOf(stack).Contains(name))
                     select new DataHolders { Name = name, NodeIds = { nodes } };
-        return state.FormatLevel < FormatLevel.Sixth ? null : new HolderList { Data = { found } };
+        return new HolderList { Data = { found } };
     }
 
-    private static IEnumerable<string> BoundOf(ClusterState state, StackSpec stack) =>
-        (state.FormatLevel < FormatLevel.Seventh ? [] : stack.Services).SelectMany(BoundDirectories.MountedBy);
+    private static IEnumerable<string> BoundOf(StackSpec stack) =>
+        stack.Services.SelectMany(BoundDirectories.MountedBy);
 }

@@ -23,7 +23,7 @@ public sealed record NodeAnswers(IReadOnlyDictionary<string, ExaminePathsRespons
         && state.Nodes.Values.All(node => HasAnswered(node) && FindingOf(node, path) == NodePath.PathAbsent)
         && !state.Volumes.Keys.Any(name => DataPaths.IsPath(name) && DataPaths.Overlap(name, path));
 
-    /// <summary>Returns null if the node has not answered, or has an agent of an earlier release.</summary>
+    /// <summary>Returns null if the node has not answered for this path.</summary>
     public PathFacts? FactsOf(Node node, string path) =>
         ByNodeId.GetValueOrDefault(node.Id)?.Facts.GetValueOrDefault(path);
 

@@ -11,7 +11,6 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="answers">The answers of the nodes.</param>
 public sealed class Sending(ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers)
 {
-
     internal const string Copy = "the files of this machine are not sent there, but `orc cp` copies them";
 
     private readonly List<NodePath> _findings =
@@ -68,12 +67,9 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     // A service that has its data keeps its spec, because a new one would restart it for nothing.
     private SendingDecision DecideDirectory()
     {
-        var follows = state.FormatLevel >= FormatLevel.Fourth;
         if (IsFilled && Seed is null && IsMountedOnDisk)
             return version is null || (IsOnSomeNode && !IsChosen) ? With(null) : WithoutArrival();
-        if (IsFilled && Seed is not null && !follows)
-            return With(Seed, version is null || version == Seed.Version || IsOnSomeNode ? null : TooEarly);
-        if (follows && Following.Holders(state, offer).Any())
+        if (Following.Holders(state, offer).Any())
             return Placed(new Following(state, offer, Offered, Seed, answers).Decide(NotSent));
         if (offer.Problem.Length > 0)
             return IsFilled || IsOnSomeNode ? With(Seed, NotSent) : Refused(NotSent);
@@ -124,8 +120,6 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
 
     private string NotSent => $"{offer.Path} cannot be sent to the nodes: {offer.Problem}; to use the nodes' own path, "
         + "add `x-orc-send: false`";
-
-    private string TooEarly => LevelErrors.TooEarly($"sending the edits in {offer.Path}");
 
     internal static string BeganEmpty(string path) => $"{path} is data on the cluster, because it began empty; {Copy}";
 

@@ -1,6 +1,5 @@
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -22,12 +21,6 @@ internal sealed class Exchanges(Round round)
 {
     private readonly PullPlaces _places = new(round.State);
 
-    /// <summary>
-    /// True if nodes can pull the image of a new replica before they get the replica. At least one node and all servers
-    /// must support this.
-    /// </summary>
-    public bool IsPossible { get; } = round.State.Nodes.Values.Any(n => PullsAhead(round.State, n));
-
     /// <summary>Ids of the new replicas for which this reconciliation found no node.</summary>
     public HashSet<string> HaveNoPlace { get; } = new(StringComparer.Ordinal);
 
@@ -39,7 +32,7 @@ internal sealed class Exchanges(Round round)
     {
         var known = wanted.Replica.Preparation;
         if (known is { Done: false } && round.State.Nodes.GetValueOrDefault(known.NodeId) is { } puller
-            && PullsAhead(round.State, puller) && Takes(puller))
+            && Takes(puller))
         {
             _places.Keep(wanted, old, puller);
             return ExchangeStep.Pull;
@@ -83,21 +76,16 @@ internal sealed class Exchanges(Round round)
         round.Hold(wanted, why);
     }
 
-    /// <summary>Returns whether the node has the image, because another replica runs it there. If the node's agent
-    /// cannot pull images ahead, the result is always true. Otherwise the replica would wait forever for a report that
-    /// this agent never sends.</summary>
-    private bool HasImage(Node node, ContainerSpec container) => !PullsAhead(round.State, node)
-        || (container.ImageDigest.Length > 0 && round.State.ReplicasOn(node.Id).All.Values
-        .Any(r => r.IsLive() && r.State() >= ReplicaState.Ready && Proves(r.Spec.Container, container)));
+    /// <summary>Returns whether the node has the image, because another replica runs it there.</summary>
+    private bool HasImage(Node node, ContainerSpec container) =>
+        container.ImageDigest.Length > 0 && round.State.ReplicasOn(node.Id).All.Values
+            .Any(r => r.IsLive() && r.State() >= ReplicaState.Ready && Proves(r.Spec.Container, container));
 
     // The node also checks whether the user and the paths allow the level.
     private static bool Proves(ContainerSpec? running, ContainerSpec next) => running?.ImageDigest == next.ImageDigest
         && (next.Isolation == Isolation.None
             || (running.Isolation == next.Isolation && running.User == next.User
                 && running.GroupAdd.Equals(next.GroupAdd) && running.HostPaths().SequenceEqual(next.HostPaths())));
-
-    private static bool PullsAhead(ClusterState state, Node node) =>
-        state.FormatLevel >= FormatLevel.Second && node.Description?.PullsAhead == true;
 
     private static bool Takes(Node node) => node.Answers() && !node.IsDraining();
 }

@@ -78,7 +78,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
                 ReplicaId = replica.Id,
                 Desired = DesiredState.DesiredShutdown,
                 Message = why.Message,
-                Reason = Known(why),
+                Reason = why.Reason,
             },
         });
     }
@@ -130,10 +130,10 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         if (_messages.Remove(replica.Id, out var earlier))
             _operations.RemoveAt(_operations.FindLastIndex(o => ReferenceEquals(o, earlier)));
-        if (replica.Message != why.Message || replica.Reason != Known(why))
+        if (replica.Message != why.Message || replica.Reason != why.Reason)
             _operations.Add(_messages[replica.Id] = new()
             {
-                SetMessage = new() { ReplicaId = replica.Id, Message = why.Message, Reason = Known(why) },
+                SetMessage = new() { ReplicaId = replica.Id, Message = why.Message, Reason = why.Reason },
             });
     }
 
@@ -165,11 +165,6 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         else
             Create(wanted, "", why.With(ChosenLast(wanted)));
     }
-
-    /// <summary>Returns the reason of the explanation, or none if the cluster may have servers of the first release.
-    /// They would drop the reason, and then the states of the servers would differ.</summary>
-    private ReplicaReason Known(Explanation why) =>
-        state.FormatLevel >= FormatLevel.Second ? why.Reason : ReplicaReason.None;
 
     // Explains to users why the next attempt is made on another node.
     private string ChosenLast(Wanted wanted) => wanted.Replica.NotBeforeMs > nowMs && LastNode(wanted) is { } node
@@ -368,7 +363,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         var replica = wanted.Replica.Copy();
         replica.NodeId = nodeId;
-        (replica.Message, replica.Reason) = (why.Message, Known(why));
+        (replica.Message, replica.Reason) = (why.Message, why.Reason);
         // Leave the spec out of the operation if the service has the same one. The servers then copy it from the
         // service, and the operation stays small.
         if (replica.SpecRevision == _rolledBack.GetValueOrDefault(wanted.Service.Id, state.Services[wanted.Service.Id].SpecRevision))

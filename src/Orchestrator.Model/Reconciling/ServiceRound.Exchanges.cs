@@ -14,7 +14,7 @@ internal sealed partial class ServiceRound
 
     /// <summary>Returns whether the old replica stays until a node has the image for the next one. Replicas of jobs do
     /// not stay, because they may end at any time. Nor does a replica whose slot has another one that serves.</summary>
-    private bool StaysForImage(SlotView view, Replica old) => service.Run is null && service.Spec.Job is null && Exchanges.IsPossible
+    private bool StaysForImage(SlotView view, Replica old) => service.Run is null && service.Spec.Job is null
         && !view.Up.Exists(r => r != old && r.IsServing())
         && (old.State() == ReplicaState.Running || view.Ended.LastOrDefault(r => r.SpecRevision != old.SpecRevision)?.LacksImage() == true);
 

@@ -14,8 +14,7 @@ internal sealed partial class ServiceRound
 
     private LimitBudget LimitBudget => field ??= CountBusySlots();
 
-    private bool FollowsLimits => round.State.FormatLevel >= FormatLevel.Fifth && !service.Removing
-        && !ReplicaLimits.RunsToItsEnd(round.State, service);
+    private bool FollowsLimits => !service.Removing && !ReplicaLimits.RunsToItsEnd(round.State, service);
 
     // The successor of a replica that leaves its node gets the new limits anyway, and belongs to that move.
     private void HideTwins()

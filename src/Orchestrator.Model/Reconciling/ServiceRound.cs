@@ -116,7 +116,7 @@ internal sealed partial class ServiceRound(
 
     // A global service has no slot for a node that is down. The record stays, so that the replica can return with it.
     private bool MayReturn(SlotView view) => service is { Removing: false, Spec.Mode: ServiceMode.Global }
-        && round.State.FormatLevel >= FormatLevel.Third && view.Ended.LastOrDefault() is { } last
+        && view.Ended.LastOrDefault() is { } last
         && (last.IsLive() || last.LostAs is not null) && round.State.Nodes.ContainsKey(last.NodeId);
 
     // Returns whether the slot of a global job has done its work. The record of its replica stays, because a node that
@@ -382,8 +382,7 @@ internal sealed partial class ServiceRound(
     }
 
     // Any other service with the policy "none" may be a server, which must move and be replaced like all others.
-    private bool HasOneAttempt => round.State.FormatLevel >= FormatLevel.Fifth
-        && service.Spec.Restart?.Condition == RestartCondition.None
+    private bool HasOneAttempt => service.Spec.Restart?.Condition == RestartCondition.None
         && (service.Run is not null || service.Spec.Job is not null
             || round.State.Stacks.GetValueOrDefault(service.Stack)?.Spec.Services.Any(service.IsStepOf) == true);
 

@@ -64,9 +64,8 @@ public static class HoldingsCheck
         observed.Message =
             remarks.Within(ShortText.MessageMost, observed.Message, $"the message of replica {replica.ReplicaId}");
         observed.Message = ReportedWords.Protect(observed);
-        // A restored cluster may have an earlier format level. The node's next report has these fields again.
-        (observed.Restarts, observed.NodeLackedMemory) = (0, false);
-        PortReports.Limit(observed, FormatLevel.First);
+        observed.Restarts = Math.Max(0, observed.Restarts);
+        PortReports.Limit(observed);
         observed.UnchangedPaths.Clear();
         observed.Addresses.Clear();
         foreach (var (network, address) in replica.Observed.Addresses.Take(AddressesMost))

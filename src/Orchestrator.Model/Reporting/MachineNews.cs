@@ -9,7 +9,7 @@ public static class MachineNews
 {
     public static IEnumerable<Operation> Of(ClusterState state, string nodeId, MachineReport report)
     {
-        if (state.FormatLevel < FormatLevel.Third || !state.Nodes.TryGetValue(nodeId, out var node))
+        if (!state.Nodes.TryGetValue(nodeId, out var node))
             yield break;
         if (report.Surroundings is { } around && !around.Equals(node.Surroundings))
             yield return new() { SetSurroundings = new() { NodeId = nodeId, Surroundings = around } };
@@ -22,5 +22,5 @@ public static class MachineNews
 
     private static bool IsNews(ClusterState state, string nodeId, string path, PathKind kind) =>
         state.Volumes.GetValueOrDefault(path)?.On(nodeId)?.WouldChange(kind)
-        ?? (state.FormatLevel >= FormatLevel.Sixth && PathChanges.FindWriters(state.ReplicasOn(nodeId), path).Any());
+        ?? PathChanges.FindWriters(state.ReplicasOn(nodeId), path).Any();
 }

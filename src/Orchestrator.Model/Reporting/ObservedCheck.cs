@@ -40,16 +40,16 @@ public static class ObservedCheck
         next.Message = ReportedWords.Protect(next);
         foreach (var (network, _) in foreign)
             next.Addresses.Remove(network);
-        PortReports.Limit(next, state.FormatLevel);
-        next.NodeLackedMemory &= state.FormatLevel >= FormatLevel.Sixth;
-        next.Restarts = state.FormatLevel >= FormatLevel.Sixth ? Math.Max(0, next.Restarts) : 0;
+        PortReports.Limit(next);
+        next.Restarts = Math.Max(0, next.Restarts);
         next.ChangedFiles.Clear();
-        if (state.FormatLevel >= FormatLevel.Fourth && state.Replicas.TryGetValue(report.ReplicaId, out var replica))
+        next.UnchangedPaths.Clear();
+        if (state.Replicas.TryGetValue(report.ReplicaId, out var replica))
+        {
             next.ChangedFiles.Add(DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)
                 .Intersect(observed.ChangedFiles, StringComparer.Ordinal));
-        next.UnchangedPaths.Clear();
-        if (state.FormatLevel >= FormatLevel.Seventh && state.Replicas.TryGetValue(report.ReplicaId, out var ended))
-            next.UnchangedPaths.Add(BoundDirectories.MountedBy(ended.Spec).Intersect(observed.UnchangedPaths));
+            next.UnchangedPaths.Add(BoundDirectories.MountedBy(replica.Spec).Intersect(observed.UnchangedPaths));
+        }
         return new() { ReplicaId = report.ReplicaId, Observed = next };
     }
 

@@ -22,8 +22,6 @@ public static class RegisterCheck
             return $"the hostname '{ShortText.Of(register.Hostname, 50)}' cannot be used; it must have 1 to "
                 + $"{HostnameMost} characters and no spaces (--hostname of `orcd agent` sets another one)";
         var description = register.Description ?? new();
-        if (state.AllInTunnel() && !description.KnowsWireguard)
-            return "the cluster sends all traffic through WireGuard, which this release cannot; upgrade this machine";
         foreach (var address in MainAddresses(description))
         {
             if (!IsAddress(address))

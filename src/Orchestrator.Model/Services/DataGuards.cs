@@ -18,7 +18,7 @@ internal static class DataGuards
                 && ReplicasOf(state, step).Any(replica => replica.State() == ReplicaState.Complete));
         // An earlier version that is a server must start, even if the later one was a job.
         return steps.Prepend(service).Where(job => job.LastGood()?.Spec.IsJob() != false)
-            .Where(job => state.FormatLevel >= FormatLevel.Sixth && WouldRunJob(state, job)).Select(job => job.Id);
+            .Where(job => WouldRunJob(state, job)).Select(job => job.Id);
     }
 
     /// <summary>Returns whether another version of the service would do its work again, although its file does not

@@ -19,8 +19,6 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
     private readonly HashSet<string> _wanted = [.. facts.Reports.Values.SelectMany(r => r.Wanted), .. facts.Held];
     private readonly ILookup<string, Service> _services = state.Services.Values.ToLookup(service => service.Stack);
     private readonly Dictionary<string, StackSleepers> _stacks = [];
-    private readonly Node? _outdated = state.Nodes.Values
-        .FirstOrDefault(node => node.Status != NodeStatus.NodeDown && node.Description?.WakesServices != true);
 
     /// <summary>Returns the operations for one change. Those that wake come first, because clients wait.</summary>
     public IReadOnlyList<Operation> Next() =>
@@ -62,7 +60,7 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
     };
 
     private bool IsNeeded(Service service) =>
-        _outdated is not null || _wanted.Contains(service.Id) || StackOf(service).FindActiveClient(service) is not null;
+        _wanted.Contains(service.Id) || StackOf(service).FindActiveClient(service) is not null;
 
     // Such a service cannot wake. The attempt tells alerts and monitors so, before a visitor finds it out.
     private bool IsDataAway(Service service) => !PreviewNames.IsPreview(service.Stack)
@@ -87,8 +85,6 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
 
     private string? FindObstacle(Service service)
     {
-        if (_outdated is not null)
-            return $"the agent of {_outdated.Hostname} is too old to wake it; run `orc upgrade`";
         if (service.IsUnderWay())
             return "its rollout is not complete";
         if (service.Sleep.Phase != SleepPhase.Awake || state.Unsettled.Contains(service.Id)

@@ -16,7 +16,7 @@ public static class SharedPaths
     public static RepositoryPlaces? Find(ClusterState state, string stack)
     {
         var source = state.Sources.Values.FirstOrDefault(each => each.FindStack(stack)?.Owned == true);
-        if (source is null || state.FormatLevel < FormatLevel.Fifth || !SourceLayout.IsPattern(source.Settings))
+        if (source is null || !SourceLayout.IsPattern(source.Settings))
             return null;
         var (own, others) = (source.FindStack(stack)!, OthersOf(source, stack).ToList());
         var places = others.Prepend(own).SelectMany(each => DataOf(state, source, each))

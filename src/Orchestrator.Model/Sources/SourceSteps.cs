@@ -93,11 +93,9 @@ public static class SourceSteps
     {
         var reserved = state.Nodes.Values.Where(node => node.Labels.GetValueOrDefault(BuildNodes.Label) == "true")
             .Take(1).ToList();
-        var hasVariables = state.Sources.Values.Any(source => source.Id == sourceId && source.Variables.Count > 0);
         return
         [
-            .. state.Nodes.Values.Where(node => BuildNodes.FindObstacle(node) is null && node.Description.ReadsGit)
-                .Where(node => node.Description.ReadsGitVariables || !hasVariables)
+            .. state.Nodes.Values.Where(node => BuildNodes.FindObstacle(node) is null)
                 .Where(node => node.Availability == Availability.Active && BuildNodes.IsAllowed(node, reserved))
                 .OrderBy(node => SeedHash.Id(0, 0, $"{sourceId} {node.Id}", 0), StringComparer.Ordinal),
         ];

@@ -89,13 +89,17 @@ public static class DataPaths
     /// <param name="level">A format level. Those before the sixth know no bound volumes.</param>
     internal static IEnumerable<string> Written(
         string stack, ServiceSpec spec, int slot, int level = FormatLevel.Newest) =>
-        Paths(stack, spec, slot, readOnlyToo: false, level);
+        Paths(stack, spec, slot, readOnlyToo: false, boundToo: level >= FormatLevel.Sixth);
+
+    /// <summary>Returns the written paths of bind mounts, without those of bound volumes.</summary>
+    internal static IEnumerable<string> WrittenBinds(string stack, ServiceSpec spec, int slot) =>
+        Paths(stack, spec, slot, readOnlyToo: false, boundToo: false);
 
     /// <summary>Returns the paths whose moves concern the replica. A global service that only reads a path is not
     /// concerned, because it reads that of each node.</summary>
     internal static IEnumerable<string> Used(
         string stack, ServiceSpec spec, int slot, int level = FormatLevel.Newest) =>
-        Paths(stack, spec, slot, readOnlyToo: spec.Mode != ServiceMode.Global, level);
+        Paths(stack, spec, slot, readOnlyToo: spec.Mode != ServiceMode.Global, boundToo: level >= FormatLevel.Sixth);
 
     /// <summary>Returns the paths that other services of the stack write, and of which the replica mounts the whole, a
     /// part or a parent. The replica must run where these files are.</summary>
@@ -126,9 +130,10 @@ public static class DataPaths
             ? MountKind.BlockDevice : MountKind.RemoteVolume;
     }
 
-    private static IEnumerable<string> Paths(string stack, ServiceSpec spec, int slot, bool readOnlyToo, int level) =>
+    private static IEnumerable<string> Paths(
+        string stack, ServiceSpec spec, int slot, bool readOnlyToo, bool boundToo) =>
         (spec.Container?.Mounts ?? []).Where(mount => readOnlyToo || !mount.ReadOnly)
-            .Select(mount => Fill(level >= FormatLevel.Sixth ? RecordOf(mount) : Of(mount), stack, spec, slot))
+            .Select(mount => Fill(boundToo ? RecordOf(mount) : Of(mount), stack, spec, slot))
             .OfType<string>().Distinct(StringComparer.Ordinal);
 
     internal static string? Fill(string? path, string stack, ServiceSpec spec, int slot) =>

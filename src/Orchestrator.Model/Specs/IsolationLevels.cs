@@ -47,7 +47,7 @@ public static class IsolationLevels
         || (spec.IsolationLevel() == other.IsolationLevel() && Equals(spec.Egress, other.Egress)
             && Equals(spec.DemandedEgress, other.DemandedEgress));
 
-    /// <summary>Returns the keys of a service that an earlier release would ignore.</summary>
+    /// <summary>Returns the keys by which a service limits its replicas.</summary>
     public static IEnumerable<string> KeysOf(ServiceSpec spec)
     {
         if (spec.IsolationLevel() != Isolation.None || spec.Raised is not null)

@@ -37,18 +37,6 @@ public static class RouteFacts
     public static IEnumerable<string> SecretVersions(this HttpRoute route) =>
         route.OptionSecrets().Select(s => s.Version).Append(route.CertificateVersion).Where(v => v.Length > 0);
 
+    /// <summary>A leader of format level 7 sends the port of a route with options in a field of its own.</summary>
     public static int ContainerPort(this HttpRoute route) => route.HasOptionsPort ? route.OptionsPort : route.Port;
-
-    /// <summary>Hides the port from agents that would ignore options. They could also take a protected path for one of
-    /// a public route, so a protection hides all ports of its service.</summary>
-    public static HttpRoute ForAgents(this HttpRoute route, ServiceSpec service) =>
-        route.Options is null && !service.Http.Any(IsProtected)
-            ? route : new(route) { OptionsPort = route.Port, Port = 0 };
-
-    public static HttpRoute ForUsers(this HttpRoute route)
-    {
-        var shown = new HttpRoute(route) { Port = route.ContainerPort() };
-        shown.ClearOptionsPort();
-        return shown;
-    }
 }

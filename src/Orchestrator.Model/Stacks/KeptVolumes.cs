@@ -16,13 +16,12 @@ public static class KeptVolumes
             foreach (var mount in service.Container.Mounts)
             {
                 mount.KeptVolumes.Clear();
-                if (state.FormatLevel >= FormatLevel.Third && service.Mode != ServiceMode.Global
-                    && !mount.External && mount.KindOf() == MountKind.Volume
+                if (service.Mode != ServiceMode.Global && !mount.External && mount.KindOf() == MountKind.Volume
                     && VolumeNames.Of(stack.Name, mount) is { } common && !TextTemplate.IsTemplate(common))
                     mount.KeptVolumes.Add(Find(state, stack.Name, service, mount, common));
             }
         RenamedMounts.Resolve(state, stack);
-        SidecarMounts.Resolve(state, stack);
+        SidecarMounts.Resolve(stack);
     }
 
     private static Dictionary<int, string> Find(

@@ -11,7 +11,7 @@ public static class LateNames
     /// </summary>
     public static List<Operation> Find(ClusterState state, StackSpec stack)
     {
-        if (state.FormatLevel < FormatLevel.Fifth || PreviewNames.IsPreview(stack.Name))
+        if (PreviewNames.IsPreview(stack.Name))
             return [];
         var renames =
             from spec in stack.Services

@@ -11,8 +11,6 @@ public static class RecordedPlatforms
     public static void Resolve(ClusterState state, string stack, ServiceSpec spec, IEnumerable<string> platforms)
     {
         SpecPlatforms.Clear(spec);
-        if (state.FormatLevel < FormatLevel.Fourth)
-            return;
         var known = state.Services.GetValueOrDefault(ServiceIds.Of(stack, spec.Name));
         var isSame = spec.Container.ImageDigest.Length > 0
             && known?.Spec.Container.ImageDigest == spec.Container.ImageDigest;

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Stacks;
@@ -11,20 +10,19 @@ internal static class SidecarMounts
     // An owner can itself be a sidecar, so each round passes a volume one link further.
     private const int ChainMost = 16;
 
-    public static void Resolve(ClusterState state, StackSpec stack)
+    public static void Resolve(StackSpec stack)
     {
-        var links = (from sidecar in stack.Services.Where(_ => state.FormatLevel >= FormatLevel.Third)
+        var links = (from sidecar in stack.Services
                      from link in sidecar.Container.VolumesFrom
                      let owner = stack.Services.FirstOrDefault(other => other.Name == link.Split(':')[0])
                      where owner is { Mode: not ServiceMode.Global } && owner != sidecar
                      select (sidecar, owner, link)).ToList();
-        var slot = state.FormatLevel >= FormatLevel.Fifth ? StableIdentity.AllSlots : 1;
         foreach (var (sidecar, owner, link) in links.Take(ChainMost).SelectMany(_ => links))
             foreach (var mount in owner.Container.Mounts.Where(mount => mount.DriverOptions.Count == 0))
                 if (VolumeNames.OfSlot(stack.Name, owner, mount, 1) is { } volume
                     && FindInherited(sidecar, mount, link) is { } own
                     && VolumeNames.OfSlot(stack.Name, sidecar, own, 1) != volume)
-                    Keep(own, slot, volume);
+                    Keep(own, StableIdentity.AllSlots, volume);
     }
 
     // The loader copies no mount without a name, because the node usually finds its volume.

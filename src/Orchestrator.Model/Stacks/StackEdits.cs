@@ -8,7 +8,7 @@ public static class StackEdits
 {
     private const string Applied = "applied it";
 
-    /// <summary>Returns the last change. Below format level 4, only applies are known.</summary>
+    /// <summary>Returns the last change. A stack of format level 3 or lower has only its applies.</summary>
     public static StackEdit Of(ClusterState state, Stack stack) =>
         Of(stack, state.Histories.GetValueOrDefault(stack.Name));
 

@@ -79,7 +79,7 @@ public static class StackPlan
         return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
     }
 
-    // An agent of an earlier release cannot change the list of a running replica.
+    // A running replica can change its list, but it cannot get its first one or lose its last one.
     private static bool RestartsForLists(ClusterState state, Service known, ServiceSpec spec) =>
         !spec.HasLimitsOf(known.Spec) && !ReplicaLimits.RunsToItsEnd(state, known)
         && state.ReplicasOf(known.Id).All.Any(replica => replica.IsLive() && replica.IsPlaced()

@@ -45,7 +45,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
         return new ReturnPlan(spec, jobs, notes)
         {
             IsPartial = programs.Count + guards.Count > 0,
-            CountsUpdates = Failed is not null && state.FormatLevel >= FormatLevel.Seventh,
+            CountsUpdates = Failed is not null,
         };
     }
 
@@ -88,7 +88,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
             ? ReturnedSpecs.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
 
     private bool IsSkipped(StackSpec spec, ServiceSpec earlier) =>
-        Failed is not null && state.FormatLevel >= FormatLevel.Sixth && (Find(earlier.Name) is { } current
+        Failed is not null && (Find(earlier.Name) is { } current
             ? SpecDifference.ReplacesReplicas(current.Spec.WithoutDemands(), earlier) && earlier.IsJob()
                 && DataGuards.WouldRunJob(state, current)
             : DataGuards.WouldRunJob(earlier, spec.Services));

@@ -8,8 +8,8 @@ namespace Orchestrator.Model.Standbys;
 public static class LeaseRecalls
 {
     /// <summary>Returns whether the standby could extend the lease, but the state does not allow it yet.</summary>
-    public static bool IsUnlisted(StandbyGroup group) => group.State.FormatLevel >= FormatLevel.Fourth
-        && LeaseExtensions.IsPossible(group.Owner, group.Standby) && !MayExtend(group);
+    public static bool IsUnlisted(StandbyGroup group) =>
+        LeaseExtensions.IsPossible(group.Owner, group.Standby) && !MayExtend(group);
 
     public static bool MayExtend(StandbyGroup group) =>
         group.Copies.All(copy => copy.Standby?.Extenders.Contains(group.Record.NodeId) == true);
@@ -51,7 +51,7 @@ public static class LeaseRecalls
             .All(standby => standby.Extenders.Count == 0 || LeaseExtensions.IsRecalled(standby, owner)))
             return null;
         var answers = group.Copies.SelectMany(copy => PossibleExtenders(group, copy)).Distinct()
-            .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(group, facts, nodeId, recall))
+            .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(facts, nodeId, recall))
             .ToList();
         if (answers.Contains(null))
             return null;
@@ -68,19 +68,13 @@ public static class LeaseRecalls
         var hasReturned = group.Owner?.RestoreId == (group.State.Cluster?.RestoreId ?? "");
         return hasReturned ? listed : listed.Union(
             from node in @group.State.Nodes.Values
-            where node is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: true }
+            where node.Status == NodeStatus.NodeReady
             select node.Id);
     }
 
     // Returns the time of the node's last extension, or null if it has not answered.
-    private static long? AnswerOf(StandbyGroup group, StandbyFacts facts, string nodeId, LeaseRecall recall)
-    {
-        // An upgrade that was taken back leaves an agent that neither extends leases nor answers.
-        if (group.State.Nodes.GetValueOrDefault(nodeId)
-            is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: false })
-            return 0;
-        return facts.Reports.GetValueOrDefault(nodeId)?.Recalled.FirstOrDefault(answer =>
+    private static long? AnswerOf(StandbyFacts facts, string nodeId, LeaseRecall recall) =>
+        facts.Reports.GetValueOrDefault(nodeId)?.Recalled.FirstOrDefault(answer =>
             (answer.Volume, answer.NodeRevision) == (recall.Volume, recall.NodeRevision)
             && answer.WaitMs >= recall.WaitMs)?.ExtendedMs;
-    }
 }

@@ -14,7 +14,7 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
     /// <summary>Returns the change of the records, or null if they are up to date.</summary>
     public ChangeStandby? Decide()
     {
-        if (group.State.FormatLevel < FormatLevel.Fourth || !group.HasEpochs)
+        if (!group.HasEpochs)
             return null;
         var next = group.Volumes.ToDictionary(volume => volume.Name, Compare);
         // The volumes show one moment, so a user must choose for all of them.
@@ -55,7 +55,7 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
     private void Complete(StandbyComparison next, Volume volume)
     {
         (next.Process, next.WaitsSinceMs) = (group.Owner!.Process, 0);
-        if (group.State.FormatLevel >= FormatLevel.Fifth && next.UnseenId.Length == 0)
+        if (next.UnseenId.Length == 0)
             next.UnseenId = group.Record.Extenders.Prepend(group.Record.NodeId)
                 .FirstOrDefault(nodeId => IsUnseen(nodeId, volume), "");
     }

@@ -203,8 +203,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     }
 
     // The owner's reports name the assignment that it obeys. A user's choice and an upgrade leave one without a number.
-    private static bool IsNumbered(StandbyGroup group) =>
-        group.State.FormatLevel < FormatLevel.Fourth || group.Copies.All(copy => copy.Standby.AssignedRevision > 0);
+    private static bool IsNumbered(StandbyGroup group) => group.Copies.All(copy => copy.Standby.AssignedRevision > 0);
 
     private bool CanTakeOver(StandbyGroup group) =>
         group.Standby is { } standby && StandbyPlaces.Obstacle(group, facts, standby) is null;

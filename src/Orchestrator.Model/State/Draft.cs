@@ -38,8 +38,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     /// <summary>The lowest VXLAN id for new networks.</summary>
     public uint FirstVni { get; init; }
 
-    /// <summary>The cluster's format level before the change. Below <see cref="FormatLevel.Second"/>, some servers may
-    /// still run the first release. A change must then have the same result as on these servers.</summary>
+    /// <summary>The cluster's format level before the change. A stored entry must keep the result that
+    /// it had in the release of its level.</summary>
     public int Level { get; } = from.FormatLevel;
 
     public Cluster? Cluster { get; private set; } = from.Cluster;

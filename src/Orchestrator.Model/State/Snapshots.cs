@@ -68,10 +68,6 @@ internal static class Snapshots
     public static byte[] DigestedBytes(ClusterState state)
     {
         var snapshot = Write(state);
-        // Servers of the first release also hash the messages of refusals. All servers must get the same hash, so
-        // include the messages while the cluster may have such a server.
-        if (state.FormatLevel < FormatLevel.Second)
-            return CanonicalBytes(snapshot);
         snapshot.Answered.Clear();
         snapshot.Answered.AddRange(state.Answered.OldestFirst.Select(WithoutMessage));
         return CanonicalBytes(snapshot);

@@ -14,7 +14,7 @@ internal static class AccessChanges
     private const int RevisionBits = 22;
 
     public static Refusal? Apply(Draft draft, ChangeAccess change) =>
-        draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.AccessError)
+        draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.TooEarly("this command"))
         : AccessRules.Error(change) is { } error ? Refuse.Invalid(error)
         : change.KindCase switch
         {

@@ -19,12 +19,10 @@ public sealed class CertificateRevocation(ClusterState state, string serial, Hel
 
     public string Note => EndsAllCopies ? "its earlier and renewed copies are revoked, too" : "";
 
-    private bool KnowsLineages => state.FormatLevel >= FormatLevel.Seventh;
-
     private bool HasRotatedAuthority => state.Cluster?.AuthorityStep > 0;
 
-    private bool EndsAllCopies => KnowsLineages && (SerialNumbers.IsTraced(serial)
-        || (certificate is not null && !(certificate.IsContextOfServer && HasRotatedAuthority)));
+    private bool EndsAllCopies => SerialNumbers.IsTraced(serial)
+        || (certificate is not null && !(certificate.IsContextOfServer && HasRotatedAuthority));
 
     private string RevokeHolder => certificate switch
     {
@@ -56,15 +54,13 @@ public sealed class CertificateRevocation(ClusterState state, string serial, Hel
             yield return $"the server is still a member, and has the key of the CA; {RevokeHolder} removes it";
     }
 
-    private string DescribeRemainingCopies() =>
-        !KnowsLineages ? "renewed copies of it still work, because a server of the cluster runs an earlier release"
-        : certificate is null
-            ? "copies that a release before 0.7.0 has renewed still work, unless you revoke the certificate by its file"
+    private string DescribeRemainingCopies() => certificate is null
+        ? "copies that a release before 0.7.0 has renewed still work, unless you revoke the certificate by its file"
         : "copies that a release before 0.7.0 has refreshed for a new CA still work";
 
     private UntracedCopies? FindUntracedCopies()
     {
-        if (!KnowsLineages || SerialNumbers.IsTraced(serial) || certificate is not { IsContextOfServer: false } held
+        if (SerialNumbers.IsTraced(serial) || certificate is not { IsContextOfServer: false } held
             || state.Access.FindOfHolder(held.Kind, held.Holder, serial) is not null)
             return null;
         // All certificates of a machine come from one.

@@ -14,8 +14,6 @@ public static class UpdateGroups
     /// <param name="isAutomatic">Then only services with the same policy count, and the jobs that these await.</param>
     public static IReadOnlyList<Service> PeersOf(ClusterState state, Service service, bool isAutomatic)
     {
-        if (state.FormatLevel < FormatLevel.Fifth)
-            return [];
         var alike = UpdatePlan.ServicesOf(state, service.Stack).FindAll(other => RunsImageOf(other, service));
         var alone = alike.FindAll(other => !alike.Exists(owner => UpdateSpecs.IsStepOf(owner.Spec, other.Spec)));
         var agreeing = alone.FindAll(other => Equals(other.Spec.AutoUpdate, service.Spec.AutoUpdate));
@@ -36,7 +34,7 @@ public static class UpdateGroups
     /// </summary>
     public static IEnumerable<Operation> FindRollbacks(ClusterState state) =>
         from service in state.Services.Values
-        where state.FormatLevel >= FormatLevel.Fifth && service is { Removing: false, UpdateRecord.Updates.Count: > 0 }
+        where service is { Removing: false, UpdateRecord.Updates.Count: > 0 }
         let update = service.UpdateRecord.Updates[^1]
         let way = WayBack.Plan(state, service)
         where way is not null && HasNothingBut(service, way.Target, update) && MayReturn(state, service, way.Target)
@@ -44,10 +42,10 @@ public static class UpdateGroups
         let reason = $"{peer.Name} was updated with it, and was rolled back"
         select new Operation { SetRollout = way.ToOperation(reason) };
 
-    // A job that still runs may be half done. Servers below format level 6 would run its earlier version.
+    // A job that still runs may be half done.
     private static bool MayReturn(ClusterState state, Service service, ServiceVersion good) =>
         DataGuards.WouldRunJob(state, service)
-        ? state.FormatLevel >= FormatLevel.Sixth && !state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive())
+        ? !state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive())
         : !DataGuards.MayDowngrade(state, service, good.Spec);
 
     private static bool RunsImageOf(Service other, Service service) => other is { Removing: false, Run: null }

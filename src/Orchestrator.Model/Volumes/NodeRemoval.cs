@@ -13,7 +13,7 @@ public static class NodeRemoval
     /// <param name="force">True if the user says that the machine is off.</param>
     public static IReadOnlyList<Operation> Operations(ClusterState state, Node node, bool force) =>
     [
-        .. (state.FormatLevel < FormatLevel.Second ? [] : Kept(state, node, force)).Select(v =>
+        .. Kept(state, node, force).Select(v =>
             new Operation { ForgetVolume = new() { Name = v.Name, NodeId = node.Id, RemovedNode = node.Hostname } }),
         new Operation { RemoveNode = new() { NodeId = node.Id, Force = force } },
     ];

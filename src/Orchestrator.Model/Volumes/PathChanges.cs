@@ -58,7 +58,7 @@ internal static class PathChanges
 
     private static void Record(Draft draft, Replica replica, bool isFilled)
     {
-        foreach (var path in DataPaths.Written(replica.Stack, replica.Spec, replica.Slot, FormatLevel.Third))
+        foreach (var path in DataPaths.WrittenBinds(replica.Stack, replica.Spec, replica.Slot))
             Record(draft, replica, path, isFilled);
     }
 

@@ -85,7 +85,7 @@ internal sealed class RoutedStack : IAsyncDisposable
         var service = Services[spec.Name] = Node.Service($"shop/{spec.Name}", "", replicas);
         (service.Stack, service.Name) = ("shop", spec.Name);
         service.Http.Clear();
-        service.Http.Add(spec.Http.Select(route => Localize(route).ForAgents(spec)));
+        service.Http.Add(spec.Http.Select(Localize));
         if (spec.Http.Any(route => route.HasTls()))
             Node.WithTls(service);
     }

@@ -78,18 +78,6 @@ public sealed class HookTests
         Assert.DoesNotMatch("warm|two", hook.ToString());
     }
 
-    [Fact]
-    public void Hooks_wait_for_servers_and_agents_that_know_them()
-    {
-        Assert.Contains("post_start[0]", Assert.Single(LevelRules.Errors(_result.Spec!, FormatLevel.Third)));
-        var cluster = new FakeCluster();
-        cluster.AddNode("old");
-
-        cluster.Apply(Specs.Service("web").With(web => web.Container.PreStop.Add(new Hook { Command = { "a" } })));
-
-        Assert.Contains("cannot run post_start or pre_stop", cluster.Live("web")[0].Message);
-    }
-
     private static ComposeResult Load(string text) => ComposeFiles.Of(("compose.yaml", text)).Load();
 
     private ServiceSpec Service(string name) => _result.Spec!.Services.Single(service => service.Name == name);

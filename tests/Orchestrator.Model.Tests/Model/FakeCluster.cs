@@ -60,11 +60,10 @@ internal sealed class FakeCluster
     public void Do(params IEnumerable<Operation> operations) => Assert.Null(Propose(operations).Refusal);
 
     public void AddNode(string name, long cpus = 4, long memoryMiB = 8192,
-        IEnumerable<KeyValuePair<string, string>>? labels = null, bool pullsAhead = false,
-        bool takesChanges = false)
+        IEnumerable<KeyValuePair<string, string>>? labels = null, bool takesChanges = false)
     {
         var put = new PutNode { Id = name, Hostname = name, Description = Specs.Node(cpus, memoryMiB) };
-        (put.Description.PullsAhead, put.Description.TakesChanges) = (pullsAhead, takesChanges);
+        put.Description.TakesChanges = takesChanges;
         foreach (var (key, value) in labels ?? [])
             put.InitialLabels[key] = value;
         _containers.TryAdd(name, []);

@@ -42,20 +42,6 @@ public sealed class ReplicaReasonTests
         Assert.Equal((ReplicaReason.NoNode, "no node: the cluster has none yet"), (waiting.Reason, waiting.Message));
     }
 
-    /// <summary>Servers of the first release do not store the reason, so their state would differ from that of newer
-    /// servers.</summary>
-    [Fact]
-    public void The_log_has_no_reasons_until_all_servers_know_them()
-    {
-        var cluster = new FakeCluster();
-        cluster.Do(new Operation { PutCluster = new() { Id = "c", FormatLevel = FormatLevel.First } });
-        var waiting = Waiting(cluster);
-        Assert.Equal((ReplicaReason.None, true), (waiting.Reason, waiting.HasNoPlace()));
-        cluster.Do(new Operation { RaiseFormatLevel = new() { Level = FormatLevel.Second } });
-        cluster.Settle();
-        Assert.Equal(ReplicaReason.NoNode, cluster.State.Replicas[waiting.Id].Reason);
-    }
-
     private static Replica Waiting(FakeCluster cluster)
     {
         cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));

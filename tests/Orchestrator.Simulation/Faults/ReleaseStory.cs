@@ -24,7 +24,7 @@ internal static class ReleaseStory
     {
         var releases = new ReleaseChoice(cluster.Dice, IsGentle(cluster))
         {
-            HasDefaults = cluster.Seed >= FirstSeedWithDefaults && cluster.Rules.FirstLevel >= FormatLevel.Seventh,
+            HasDefaults = cluster.Seed >= FirstSeedWithDefaults,
         };
         cluster.Time.After(1500, () => cluster.User.Ask(new ApplyStack(releases.First())));
         var meanMs = cluster.Dice.Of(3000, 8000);

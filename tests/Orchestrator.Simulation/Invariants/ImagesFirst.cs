@@ -11,9 +11,7 @@ internal sealed class ImagesFirst(SimulatedCluster cluster) : Invariant(cluster)
 {
     public override void Reconciled(ClusterState state, long nowMs, ReconcileResult result)
     {
-        // Agents and servers of earlier releases do not pull images ahead.
-        if (state.FormatLevel < FormatLevel.Second || !state.Nodes.Values.All(n =>
-            n.Description.PullsAhead) || !result.Operations.Any(o => o.SetDesired is not null))
+        if (!result.Operations.Any(o => o.SetDesired is not null))
             return;
         var (next, _) = Cluster.Rules.Apply(state, new Change { NowMs = nowMs, Operations = { result.Operations } }, state.Revision + 1, state.Term, "check");
         foreach (var stopped in result.Operations.Select(o => o.SetDesired).OfType<SetDesired>().Where(s => s.MakesRoomFor.Length == 0).Select(s => state.Replicas[s.ReplicaId]))

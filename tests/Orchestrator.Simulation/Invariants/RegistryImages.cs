@@ -44,7 +44,7 @@ internal sealed class RegistryImages(SimulatedCluster cluster) : Invariant(clust
         {
             var live = manifest.NodeIds.Count(id => CopyRules.IsLive(state.Nodes[id]));
             var possible = state.Nodes.Values.Count(
-                n => CopyRules.CanKeep(n) || (CopyRules.IsLive(n) && manifest.NodeIds.Contains(n.Id)));
+                n => CopyRules.IsLive(n) || (CopyRules.IsLive(n) && manifest.NodeIds.Contains(n.Id)));
             if (live < Math.Min(Copies, possible))
                 yield return $"{manifest.Digest} is on {live} of {possible} nodes";
         }

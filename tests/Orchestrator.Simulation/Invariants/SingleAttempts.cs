@@ -13,8 +13,7 @@ internal sealed class SingleAttempts(SimulatedCluster cluster) : Invariant(clust
     public override void Started(SimulatedMachine machine, Assignment assignment)
     {
         var state = Cluster.Log.Newest;
-        if (state.FormatLevel < FormatLevel.Fifth
-            || assignment.Spec is not { Job: not null, Restart.Condition: RestartCondition.None }
+        if (assignment.Spec is not { Job: not null, Restart.Condition: RestartCondition.None }
             || state.Replicas.GetValueOrDefault(assignment.ReplicaId) is not { } replica)
             return;
         if (EarlierAttempt(state, replica) is { } earlier)

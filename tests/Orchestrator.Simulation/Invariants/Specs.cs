@@ -45,7 +45,7 @@ internal sealed class Specs(SimulatedCluster cluster) : Invariant(cluster)
             || !now.Spec.Equals(new ServiceSpec(good.Spec) { Replicas = now.Spec.Replicas })
             || (good.Spec is { Job: null, Mode: ServiceMode.Replicated } && before.Spec.Job is null
                 && before.Spec.Mode == good.Spec.Mode
-                && now.Spec.Replicas != before.Spec.Replicas && Cluster.Rules.FirstLevel >= FormatLevel.Fourth))
+                && now.Spec.Replicas != before.Spec.Replicas))
             throw Violation($"{before.Id} was rolled back from {before.SpecRevision} to {now.SpecRevision}, which it should not have been");
     }
 
@@ -58,8 +58,7 @@ internal sealed class Specs(SimulatedCluster cluster) : Invariant(cluster)
     {
         if (_results.TryGetValue(request.Id, out var first))
         {
-            // Below the second format level the log has no refusals, so a repeated request may get another answer.
-            if (!first.Equals(entry.Result) && (first.Refusal is null || entry.State.FormatLevel >= FormatLevel.Second))
+            if (!first.Equals(entry.Result))
                 throw Violation($"{request.Id} was answered {first}, and the second time {entry.Result}");
             return;
         }

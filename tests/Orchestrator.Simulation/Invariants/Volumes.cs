@@ -30,8 +30,7 @@ internal sealed class Volumes(SimulatedCluster cluster) : Invariant(cluster)
         }
     }
 
-    // Servers of earlier releases keep no records of bind mounts.
-    private string? NameOf(Assignment assignment, MountSpec mount) =>
-        mount.Type == MountType.Bind && Cluster.Rules.FirstLevel >= FormatLevel.Third ? mount.Source
+    private static string? NameOf(Assignment assignment, MountSpec mount) =>
+        mount.Type == MountType.Bind ? mount.Source
         : mount.Standby is null ? VolumeNames.Of(assignment.Stack, mount) : null;
 }

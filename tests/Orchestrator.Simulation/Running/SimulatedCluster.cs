@@ -106,9 +106,11 @@ internal sealed class SimulatedCluster
         var description = new NodeDescription
         {
             NanoCpus = Dice.Between(1, 4) * 1_000_000_000L, MemoryBytes = Dice.Between(1, 6) * (1L << 30), Os = "linux", Architecture = "amd64",
-            Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5), KeepsStandbys = HasStandbys,
-            ExtendsLeases = ExtendsLeases, WakesServices = Sleeps,
+            Address = $"192.168.0.{_machines.Count + 1}", KeepsStandbys = HasStandbys,
+            ExtendsLeases = ExtendsLeases,
         };
+        // The fixed seeds count on this throw.
+        Dice.Chance(5);
         if (Nodes is not null)
             description.MemoryBytes = NodeStory.MemoryBytes;
         if (ChangesStacks)

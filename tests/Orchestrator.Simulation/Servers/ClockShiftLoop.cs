@@ -17,9 +17,7 @@ internal sealed class ClockShiftLoop(SimulatedServer server, LeaderClock clock, 
 
     private void Shift(TimeSpan step)
     {
-        if (step != TimeSpan.Zero && server.State.FormatLevel < FormatLevel.Second)
-            clock.Hold();
-        if (step == TimeSpan.Zero || server.State.FormatLevel < FormatLevel.Second)
+        if (step == TimeSpan.Zero)
             LookLater();
         else
             work.Propose([new Operation { ShiftTimes = new() { ByMs = (long)step.TotalMilliseconds } }], _ => LookLater());

@@ -91,8 +91,7 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
     {
         var cluster = new Cluster { Id = "sim", FormatLevel = rules.FirstLevel };
         // A machine can be lost as the calm begins, and the run must see its job fail within the time for recovery.
-        if (rules.FirstLevel >= FormatLevel.Fifth)
-            cluster.Silence = new SilenceSettings { JobLostAfterMs = 240_000 };
+        cluster.Silence = new SilenceSettings { JobLostAfterMs = 240_000 };
         var change = new Change { Operations = { new Operation { PutCluster = cluster } } };
         return rules.Apply(ClusterState.Empty, change, revision: 0, term: 0, server: "").State;
     }

@@ -31,19 +31,11 @@ internal sealed class ApplyStack(StackSpec spec) : UserAction
         && state.Services.Values.Count(s => s.Stack == spec.Name && s is { Removing: false, Run: null }) == spec.Services.Count;
 
     private static ApplyStack Choose(SimulatedCluster cluster, StackSpec stack) => new ApplyStack(
-        Reduced(ChangeStory.WithPolicies(cluster, SleepStory.WithSleep(cluster, stack)), cluster.Rules.FirstLevel));
+        ChangeStory.WithPolicies(cluster, SleepStory.WithSleep(cluster, stack)));
 
     // Contents that the leader already has are not sent again.
     private IEnumerable<Secret> Contents(ClusterState state) => spec.Services.SelectMany(s => s.Container.Secrets).DistinctBy(m => m.Version)
         .Where(m => !state.Secrets.ContainsKey(m.Version)).Select(m => new Secret { Version = m.Version, Stack = spec.Name, Name = m.Source });
-
-    // The API refuses this setting below the second format level.
-    private static StackSpec Reduced(StackSpec spec, int level)
-    {
-        foreach (var service in spec.Services)
-            service.VolumeOverlap &= level >= FormatLevel.Second;
-        return spec;
-    }
 
     // The new version may have been rolled back already, but then it is in the history.
     private static bool IsAsAsked(Service service, ServiceSpec asked) =>

@@ -1,7 +1,10 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 using Xunit;
 
@@ -121,8 +124,16 @@ public sealed class RevokedCopyTests : IAsyncLifetime
     }
 
     // The group's own authority writes no lineages.
-    private Credentials SignAsBefore(int endsInDays) =>
-        _group.Authority.Issue(Role.Admin, "alice", DateTimeOffset.UtcNow, TimeSpan.FromDays(endsInDays));
+    // Before format level 7, a serial number was only a random lineage.
+    private Credentials SignAsBefore(int endsInDays)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (authority, end) = (_group.Authority, DateTimeOffset.UtcNow.AddDays(endsInDays));
+        var serial = RandomNumberGenerator.GetBytes(SerialNumbers.LineageDigits / 2);
+        var certificate = authority.Sign(new PublicKey(key), Role.Admin, "alice", end, serial);
+        return Credentials.FromPem(
+            authority.TrustedPem, certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
 
     private async Task<Credentials> CreateAsync()
     {

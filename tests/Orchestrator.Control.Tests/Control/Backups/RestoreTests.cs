@@ -68,17 +68,17 @@ public sealed class RestoreTests
         await using var group = new ServerGroup { Heartbeat = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)) };
         var restored = await group.AddAsync(group.Options() with { Restore = new RestoreOptions(backup, Password) });
         using var newer = await FakeAgent.RegisterAsync(
-            group.Channel(Role.Agent, "n2"), RegisterOf("n2", tells: true),
+            group.Channel(Role.Agent, "n2"), RegisterOf("n2"),
             new() { Replicas = { Newer(replaced), Unknown(replaced) } });
         await newer.UntilAsync(m => m.Registered is not null);
         await newer.HeartbeatAsync();
         await newer.UntilAsync(m => m.HeartbeatAck is not null);
         Assert.Empty(newer.Assigned);
 
-        // The restored cluster waits until all agents have reported their replicas. It does not wait for the report of
-        // an agent of the first release, which cannot send one.
+        // The restored cluster waits until all agents have reported their replicas.
         using var older = await FakeAgent.RegisterAsync(
-            group.Channel(Role.Agent, "n1"), RegisterOf("n1", tells: false));
+            group.Channel(Role.Agent, "n1"), RegisterOf("n1"));
+        await older.UntilAsync(m => m.Registered is not null);
         await newer.UntilAsync(m => m.Assignments is { Whole: true });
         await older.UntilAsync(m => m.Assignments is { Whole: true });
         Assert.DoesNotContain(older.Assigned.Values, a => a.Desired == DesiredState.DesiredRunning);
@@ -116,9 +116,9 @@ public sealed class RestoreTests
         Assert.Contains("still runs and has newer data", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static Register RegisterOf(string id, bool tells) => new()
+    private static Register RegisterOf(string id) => new()
     {
-        NodeId = id, Hostname = $"host-{id}", Description = Specs.Node(4, 4096), TellsHoldings = tells,
+        NodeId = id, Hostname = $"host-{id}", Description = Specs.Node(4, 4096),
     };
 
     private static FoundReplica Newer(Assignment replaced) => new()

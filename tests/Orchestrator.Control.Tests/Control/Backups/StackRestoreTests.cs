@@ -32,10 +32,7 @@ public sealed class StackRestoreTests : IAsyncLifetime
     {
         _cluster = await StartAloneAsync();
         foreach (var node in new[] { "a", "b" })
-        {
             await _cluster.JoinAsync(node);
-            _cluster[node].IsCurrent = true;
-        }
         await ApplyAsync(rowsOn: "b");
     }
 
@@ -80,18 +77,17 @@ public sealed class StackRestoreTests : IAsyncLifetime
         Assert.DoesNotContain(Writers, each => before.Contains(each.Id));
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task A_node_that_fails_leaves_all_volumes_old(bool isCurrent)
+    [Fact]
+    public async Task A_node_that_fails_leaves_all_volumes_old()
     {
         await SaveAsync();
         var before = Writers.ConvertAll(each => each.Id);
-        _cluster["b"].IsCurrent = _cluster["a"].IsCurrent = isCurrent;
         _cluster["b"].Refuses = call => call.Verb == VolumeVerb.VolumeWrite;
 
         Assert.Contains("the disk fails", Assert.Single((await RestoreAsync(Request))[^1].Result.Problems));
 
         await AssertWritersHaveAsync(isRestored: false);
-        Assert.Equal(isCurrent, Writers.TrueForAll(each => before.Contains(each.Id)));
+        Assert.True(Writers.TrueForAll(each => before.Contains(each.Id)));
     }
 
     [Theory, InlineData(false), InlineData(true)]

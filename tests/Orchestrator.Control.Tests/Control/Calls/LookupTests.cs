@@ -13,7 +13,7 @@ public sealed class LookupTests
     public void During_an_update_a_slot_means_the_replica_that_runs()
     {
         var cluster = new FakeCluster { HoldsPulls = true };
-        cluster.AddNode("a", pullsAhead: true);
+        cluster.AddNode("a");
         cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));
         cluster.Settle();
         var old = Assert.Single(cluster.State.Replicas.Values);

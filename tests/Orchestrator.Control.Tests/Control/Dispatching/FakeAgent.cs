@@ -33,6 +33,14 @@ internal sealed class FakeAgent : IDisposable
         return agent;
     }
 
+    /// <summary>Returns the report of a node that has each image at once, or null if none is asked for.</summary>
+    private static AgentMessage? AnswerPulls(ServerMessage message)
+    {
+        var pulled = (message.Assignments?.Pulls ?? [])
+            .Select(pull => new PulledImage { ReplicaId = pull.ReplicaId, Revision = pull.Revision }).ToList();
+        return pulled.Count == 0 ? null : new AgentMessage { Observed = new ObservedReport { Pulled = { pulled } } };
+    }
+
     /// <summary>Reads messages until the condition is true, and applies the assignments among them.</summary>
     public async Task UntilAsync(Func<ServerMessage, bool> condition)
     {
@@ -46,6 +54,8 @@ internal sealed class FakeAgent : IDisposable
                 Assigned.Remove(id);
             if (Last.TellHoldings is not null)
                 await WriteUnlessEndedAsync(new AgentMessage { Holdings = Holdings });
+            if (AnswerPulls(Last) is { } pulled)
+                await WriteUnlessEndedAsync(pulled);
             if (Last.Ping is { } ping)
                 await WriteUnlessEndedAsync(new AgentMessage { Pong = ping });
             if (Last.Assignments is { Revision: > 0 } told)

@@ -20,17 +20,6 @@ public sealed class KnownServersTests
         Assert.Equal(2, agent.Last.Servers.Addresses.Count);
     }
 
-    [Fact]
-    public async Task An_agent_of_the_first_release_registers_again_to_learn_them()
-    {
-        await using var group = await ServerGroup.StartAsync(1);
-        using var agent = await RegisterAsync(group, process: "");
-        await agent.UntilAsync(m => m.Assignments is not null);
-        await group.AddAsync(group.JoinOptions());
-        var end = await Assert.ThrowsAsync<RpcException>(() => agent.UntilAsync(_ => false));
-        Assert.Equal("the addresses of the servers have changed", end.Status.Detail);
-    }
-
     private static Task<FakeAgent> RegisterAsync(ServerGroup group, string process) => FakeAgent.RegisterAsync(
         group.Channel(Role.Agent, "n1"),
         new Register { NodeId = "n1", Hostname = "n1", Description = Specs.Node(4, 4096), Process = process });

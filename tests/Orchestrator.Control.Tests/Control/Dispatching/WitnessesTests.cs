@@ -17,7 +17,7 @@ public sealed class WitnessesTests
         _witnesses = new Witnesses(_time);
         foreach (var (index, name) in "abcde".Index())
         {
-            var description = new NodeDescription { Address = $"10.0.0.{index}", ImagePort = 4602, TriesPeers = true };
+            var description = new NodeDescription { Address = $"10.0.0.{index}", ImagePort = 4602 };
             (description.KnowsWireguard, description.WireguardKey) = (true, $"key of {name}");
             _cluster.AddNode($"{name}");
             var put = new PutNode { Id = $"{name}", Hostname = $"{name}", Description = description };

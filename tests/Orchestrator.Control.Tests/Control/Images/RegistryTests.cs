@@ -148,7 +148,6 @@ public sealed class RegistryTests : IAsyncLifetime
     private async Task<FakeAgent> RegisterAsync(string id)
     {
         var description = Specs.Node(4, 4096);
-        description.PullsAhead = true;
         var agent = await FakeAgent.RegisterAsync(_group.Channel(Role.Agent, id), id, description);
         await agent.UntilAsync(m => m.Assignments is not null);
         return agent;

@@ -19,7 +19,7 @@ public sealed class NetworkTests
         await agent.UntilAsync(m => m.Assignments is { Whole: true });
         var made = await api.CreateNetworkAsync(new() { Network = new() { Name = "lan", Subnet = "172.28.0.0/24" } }, cancellationToken: ServerGroup.Deadline);
         Assert.Equal(("lan", "172.28.0.0/24", 1), (made.Network.Id, made.Network.Subnet, made.Network.Shares.Count));
-        await agent.UntilAsync(m => m.Assignments is { NetworksSet: true });
+        await agent.UntilAsync(m => m.Assignments is { PutNetworks.Count: 1 });
 
         await agent.HostAsync("lan", "debug");
         NetworkStatus status;
@@ -29,7 +29,7 @@ public sealed class NetworkTests
         Assert.Equal(["container debug on host-n1"], status.UsedBy);
         Assert.Equal(("host-n1", 1, 7, 1, 24), (status.Nodes[0].Hostname, status.Nodes[0].Used, status.Nodes[0].Addresses, status.BlocksUsed, status.Blocks));
         await agent.HostAsync("lan", "debug", isFull: true);
-        await agent.UntilAsync(m => m.Assignments is { NetworksSet: true } a && a.Networks.Single().Shares.Count == 2);
+        await agent.UntilAsync(m => m.Assignments is { PutNetworks: [{ Shares.Count: 2 }] });
         var refusal = await Assert.ThrowsAsync<RpcException>(async () => await api.RemoveNetworkAsync(new() { Name = "lan" }, cancellationToken: ServerGroup.Deadline));
         Assert.StartsWith("network lan: container debug on host-n1 is on it", refusal.Status.Detail, StringComparison.Ordinal);
         var unknown = await Assert.ThrowsAsync<RpcException>(async () => await api.ListNetworksAsync(new() { Name = "wan" }, cancellationToken: ServerGroup.Deadline));

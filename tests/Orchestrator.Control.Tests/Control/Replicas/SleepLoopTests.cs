@@ -75,7 +75,7 @@ public sealed class SleepLoopTests
     }
 
     private static Task<FakeAgent> RegisterAsync(ServerGroup group) => FakeAgent.RegisterAsync(
-        group.Channel(Role.Agent, "n1"), "n1", Specs.Node(4, 4096).With(node => node.WakesServices = true));
+        group.Channel(Role.Agent, "n1"), "n1", Specs.Node(4, 4096));
 
     private static async Task<FakeAgent> PutToSleepAsync(ServerGroup group, ApiClient api, string image)
     {

@@ -56,8 +56,7 @@ internal sealed class ScriptedGitNode : IAsyncDisposable
 
     private async Task KeepSessionAsync()
     {
-        var description = Specs.Node(4, 4096).With(node => (node.RelaysCalls, node.ReadsGit) = (true, true));
-        description.ReadsGitVariables = true;
+        var description = Specs.Node(4, 4096);
         description.Isolations.Add(new IsolationTrial { Level = Isolation.User });
         while (!_stop.IsCancellationRequested)
             try

@@ -1,7 +1,9 @@
 using Grpc.Core;
 using Orchestrator.Control.Sources;
 using Orchestrator.Model;
+using Orchestrator.Model.Images;
 using Orchestrator.Tests.Control.Dispatching;
+using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;
 
@@ -161,7 +163,10 @@ public sealed class SourceRunTests
     public async Task A_build_that_fails_with_another_node_is_tried_again()
     {
         await using var team = await SourceTeam.StartAsync();
-        var builder = await FakeAgent.RegisterAsync(team.Cluster.Group.Channel(Role.Agent, "n2"), "n2");
+        // The label keeps the steps of the source on the first node.
+        var second = new Register { NodeId = "n2", Hostname = "host-n2", Description = Specs.Node(4, 4096) };
+        second.Labels[BuildNodes.Label] = "false";
+        var builder = await FakeAgent.RegisterAsync(team.Cluster.Group.Channel(Role.Agent, "n2"), second);
         await builder.UntilAsync(message => message.Registered is not null);
         team.Node.Deploy = async (_, _) =>
         {

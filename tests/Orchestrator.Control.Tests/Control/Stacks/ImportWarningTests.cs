@@ -21,10 +21,8 @@ public sealed class ImportWarningTests
         await using var group = await ServerGroup.StartAsync(1);
         var (api, store) = (new ApiClient(group.Channel(Role.Admin)), group.Servers[0].Store);
         var node = Specs.Node(4, 4096);
-        node.RelaysCalls = true;
         var db = Specs.Service("db").Bind(Script, readOnly: true).Mount("data");
         var spec = Specs.Stack("shop", db.With(s => s.Container.PullPolicy = "never")).WithItsVolumes();
-        await Wait.UntilAsync(() => store.State.FormatLevel >= FormatLevel.Fourth);
         await api.ApplyStackAsync(
             new ApplyStackRequest { Spec = spec, Files = Offer("one") }, cancellationToken: ServerGroup.Deadline);
         using var agent = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1", node);

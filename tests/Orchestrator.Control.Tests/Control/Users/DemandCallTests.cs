@@ -98,24 +98,16 @@ public sealed class DemandCallTests
     }
 
     [Fact]
-    public async Task A_build_gets_the_lists_of_its_stacks_and_needs_an_agent_that_enforces_them()
+    public async Task A_build_gets_the_lists_of_its_stacks()
     {
         await using var cluster = await TeamCluster.StartAsync();
-        var description = new NodeDescription(Specs.Node(4, 4096)) { RelaysCalls = true };
-        using var old = await FakeAgent.RegisterAsync(cluster.Group.Channel(Role.Agent, "n1"), "n1", description);
-        await old.UntilAsync(message => message.Registered is not null);
+        await cluster.AddNodeAsync();
         await cluster.Owner.AskAsync(Update, "'stack':'shop','demands':{'egress':{'allowed':['*.a.test','b.test']}}");
         await cluster.Owner.AskAsync(Update, "'stack':'bank','demands':{'egress':{'allowed':['x.a.test:80']}}");
 
         var chosen = await cluster.Owner.AskAsync("Builders/Choose", "'stack':'shop.pr-1','images':['bank-api']");
-        using var build = new LocalBuilds.LocalBuildsClient(cluster.Group.Channel(Role.Admin, "admin"))
-            .Build([new Metadata.Entry("x-orc-node", "n1")], cancellationToken: ServerGroup.Deadline);
-        await build.RequestStream.WriteAsync(
-            new BuildInput { Options = new BuildOptions { Tags = { "shop-api" } } }, ServerGroup.Deadline);
 
         Assert.Equal(["x.a.test:80"], ChooseBuilderResponse.Parser.ParseJson($"{chosen}").Egress?.Allowed);
-        var refusal = await Assert.ThrowsAsync<RpcException>(() => build.ResponseStream.MoveNext(ServerGroup.Deadline));
-        Assert.Contains("egress list", refusal.Status.Detail);
     }
 
     [Fact]
@@ -169,7 +161,7 @@ public sealed class DemandCallTests
     {
         var description = new NodeDescription(Specs.Node(4, 4096))
         {
-            LimitsEgress = true, RelaysCalls = true,
+            LimitsEgress = true,
             Isolations = { new IsolationTrial { Level = Isolation.User, Obstacle = obstacle } },
         };
         var agent = await FakeAgent.RegisterAsync(cluster.Group.Channel(Role.Agent, id), id, description);

@@ -98,6 +98,7 @@ public sealed class MarkerTests
         var cluster = await TeamCluster.StartAsync();
         await cluster.EnableWebAsync();
         await RoleTests.DeployWithVolumeAsync(cluster);
+        await using var node = await PathNode.StartAsync(cluster, NodePath.PathAbsent);
         await cluster.Owner.AskAsync("Api/CreateNetwork", "'network':{'name':'proxy','subnet':'10.77.0.0/16'}");
         await cluster.Owner.AskAsync("Api/CreateSecret", "'name':'zq9x','content':'enE5eA=='");
         await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'zq9x','allow':['path:/zq9x']");

@@ -16,7 +16,7 @@ internal sealed class PathNode(FakeAgent agent) : IAsyncDisposable
 
     public static async Task<PathNode> StartAsync(TeamCluster cluster, NodePath finding)
     {
-        var description = Specs.Node(4, 4096).With(each => each.RelaysCalls = true);
+        var description = Specs.Node(4, 4096);
         var agent = await FakeAgent.RegisterAsync(cluster.Group.Channel(Role.Agent, "n1"), "n1", description);
         var node = new PathNode(agent) { Finding = finding };
         await agent.UntilAsync(message => message.Registered is not null);

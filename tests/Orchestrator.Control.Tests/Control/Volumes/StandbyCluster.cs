@@ -141,7 +141,7 @@ internal sealed class StandbyCluster : IAsyncDisposable
 
     public async Task JoinAsync(string node, bool connects = true, string process = "")
     {
-        var description = Specs.Node(4, 4096).With(d => (d.KeepsStandbys, d.KnowsPreviews) = (true, true));
+        var description = Specs.Node(4, 4096).With(d => d.KeepsStandbys = true);
         if (connects)
         {
             var register =
@@ -193,6 +193,14 @@ internal sealed class StandbyCluster : IAsyncDisposable
     {
         var store = Servers.Servers[0].Store;
         for (var state = State; ; state = await store.WaitForRevisionAfterAsync(state.Revision, _ended.Token))
+        {
+            foreach (var replica in state.Replicas.Values.Where(r => r.IsPreparing() && !r.Preparation.Done))
+            {
+                var (nodeId, revision) = (replica.Preparation.NodeId, replica.Preparation.Revision);
+                var pulled = new SetPrepared { ReplicaId = replica.Id, NodeId = nodeId, Revision = revision };
+                if (nodeId.Length > 0)
+                    await TryAsync([new Operation { SetPrepared = pulled }], _ended.Token);
+            }
             foreach (var replica in state.Replicas.Values.Where(replica => replica.IsLive() && replica.IsPlaced()))
             {
                 var next = replica.Desired == DesiredState.DesiredRunning
@@ -205,5 +213,6 @@ internal sealed class StandbyCluster : IAsyncDisposable
                 if (replica.State() != next)
                     await TryAsync([new Operation { SetObserved = report }], _ended.Token);
             }
+        }
     }
 }

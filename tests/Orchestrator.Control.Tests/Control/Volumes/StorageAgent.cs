@@ -38,9 +38,6 @@ internal sealed class StorageAgent : IAsyncDisposable
 
     public Func<VolumeCall, bool> Refuses { get; set; } = _ => false;
 
-    /// <summary>True if the agent answers as one of release 0.7.0, which joins moments and takes files early.</summary>
-    public bool IsCurrent { get; set; }
-
     /// <summary>Is awaited before the answer to each call.</summary>
     public Func<VolumeCall, Task> Gate { get; set; } = _ => Task.CompletedTask;
 
@@ -77,6 +74,8 @@ internal sealed class StorageAgent : IAsyncDisposable
             Orders = message.Data ?? Orders;
             if (message is { Registered: not null } or { HeartbeatAck: not null })
                 _answers.Writer.TryWrite(message);
+            if (message.TellHoldings is not null)
+                await _session.RequestStream.WriteAsync(new AgentMessage { Holdings = new Holdings() });
             if (message.OpenStream is { Volume: not null } open)
                 _ = AnswerAsync(open.StreamId, open.Volume);
         }
@@ -89,7 +88,7 @@ internal sealed class StorageAgent : IAsyncDisposable
         await stream.RequestStream.WriteAsync(new StreamChunk { Open = streamId });
         await Gate(call);
         CopyStage[] stages = [CopyStage.Prepared, CopyStage.CaughtUp, CopyStage.Paused];
-        foreach (var stage in stages.Where(_ => IsCurrent && call.JoinsMoment && !Refuses(call)))
+        foreach (var stage in stages.Where(_ => call.JoinsMoment && !Refuses(call)))
         {
             await stream.RequestStream.WriteAsync(new StreamChunk { Volume = new VolumeData { Stage = stage } });
             await stream.ResponseStream.MoveNext();
@@ -119,7 +118,7 @@ internal sealed class StorageAgent : IAsyncDisposable
             new VolumeData { SizeBytes = 3 }, new VolumeData { Tar = EmptyTar }, new VolumeData { End = true }, s_sum,
         ],
         VolumeVerb.VolumeCopy => [new VolumeData { Copied = true }],
-        VolumeVerb.VolumeLocate when IsCurrent => [new VolumeData { Place = new VolumePlace { WritesEarly = true } }],
+        VolumeVerb.VolumeLocate or VolumeVerb.VolumeCheck => [new VolumeData { Place = new VolumePlace() }],
         _ => [s_sum],
     };
 }

@@ -50,7 +50,6 @@ public sealed class BackupTimesTests
         (_record.Plan, _record.Done, _record.Failed) = (null, null, null);
         Assert.Empty(Problems(StartMs + HourMs));
         Assert.Contains("no backup", Assert.Single(Problems(StartMs + (2 * DayMs))), StringComparison.Ordinal);
-        Assert.Empty(Problems(StartMs + (2 * DayMs), FormatLevel.First));
     }
 
     [Fact]
@@ -121,12 +120,12 @@ public sealed class BackupTimesTests
             Volume = name, TimeoutMs = HourMs, Record = new() { Plan = _record.Plan, Done = new() { AtMs = doneMs } },
         };
 
-    private IEnumerable<string> Problems(long nowMs, int level = FormatLevel.Newest, VolumeSchedule? volume = null)
+    private IEnumerable<string> Problems(long nowMs, VolumeSchedule? volume = null)
     {
         var cluster = new FakeCluster();
         cluster.Do(new Operation
         {
-            PutCluster = new() { Id = "c", FormatLevel = level, CreatedMs = StartMs, Backups = _record },
+            PutCluster = new() { Id = "c", FormatLevel = FormatLevel.Newest, CreatedMs = StartMs, Backups = _record },
         });
         if (volume is not null)
             cluster.Do(new Operation { PutVolumeSchedule = volume });

@@ -1,7 +1,7 @@
+using System.Text.RegularExpressions;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Changes;
@@ -65,37 +65,34 @@ public sealed class FormatLevelTests
         Assert.True(UserOfData().OfSlot);
     }
 
-    [Theory]
-    [InlineData(FormatLevel.First, false)]
-    [InlineData(FormatLevel.Second, true)]
-    public void From_the_second_level_on_refusals_may_be_worded_differently(int level, bool areEqual)
+    [Fact]
+    public void Only_the_code_that_applies_entries_asks_for_an_old_level()
     {
-        Found(level);
-        Do("r1", new Operation { RemoveStack = new() { Name = "shop" } });
-        var snapshot = _state.ToSnapshot().Clone();
-        snapshot.Answered[0].Result.Refusal.Message = "shop is no stack";
-        Assert.Equal(areEqual, ClusterState.FromSnapshot(snapshot).Digest().SequenceEqual(_state.Digest()));
+        var model = Path.Combine(SourceTree.Root, "src/Orchestrator.Model");
+        var old = new Regex(@"FormatLevel\.(Second|Third|Fourth|Fifth|Sixth|Seventh)\b");
+        var ofEntry = new Regex(@"[dD]raft\.Level|\blevel\b|FormatLevel\.Of\(cluster\)|Fourth =>|OldestLevel =");
+
+        Assert.Empty(
+            from file in Directory.EnumerateFiles(model, "*.cs", SearchOption.AllDirectories)
+            from line in File.ReadLines(file)
+            where old.IsMatch(line) && !ofEntry.IsMatch(line)
+            select $"{Path.GetFileName(file)}: {line.Trim()}");
     }
 
     [Fact]
-    public void What_the_first_release_stores_differently_is_refused_by_name()
+    public void Releases_may_word_their_refusals_differently()
     {
-        var service = Service("web.first");
-        service.Container.Gpus = "all";
-        service.Ports.Add(new PortSpec { Target = 5060, Published = 5060, Protocol = Protocol.Sctp });
-        var spec = new StackSpec { Name = "shop", Services = { service } };
-        Assert.Empty(LevelRules.Errors(spec, FormatLevel.Second));
-        Assert.Equal(
-            ["service web.first: a name with a dot", "service web.first: an SCTP port", "service web.first: gpus"],
-            LevelRules.Errors(spec, FormatLevel.First).Select(e => e.Split(" cannot be used yet")[0]));
+        Found(FormatLevel.Newest);
+        Do("r1", new Operation { RemoveStack = new() { Name = "shop" } });
+        var snapshot = _state.ToSnapshot().Clone();
+        snapshot.Answered[0].Result.Refusal.Message = "shop is no stack";
+        Assert.Equal(_state.Digest(), ClusterState.FromSnapshot(snapshot).Digest());
     }
 
     [Fact]
     public void New_settings_of_the_cluster_are_ignored_as_by_the_first_release()
     {
         var update = new UpdateCluster { Rebalance = true, RegistryCopies = 3, NeededLoginsOnly = true };
-        Assert.NotNull(LevelRules.Error(update, FormatLevel.First));
-        Assert.Null(LevelRules.Error(update, FormatLevel.Second));
         Found(FormatLevel.First);
         Do(new Operation { UpdateCluster = update });
         var cluster = _state.Cluster!;

@@ -123,14 +123,14 @@ public sealed class AwaitedPortTests
     public void A_node_that_cannot_list_ports_ends_the_wait() =>
         Assert.False(PortReports.After(PortReports.Begin(new Observed(), [80]), [80], null, 0, 1).NotReady);
 
-    [Theory, InlineData(FormatLevel.Fifth, 0), InlineData(FormatLevel.Sixth, PortReports.MaxPorts)]
-    public void A_report_has_a_limited_number_of_ports(int level, int kept)
+    [Fact]
+    public void A_report_has_a_limited_number_of_ports()
     {
         var report = new Observed { OpenPorts = { Enumerable.Range(-5, 1000) } };
 
-        PortReports.Limit(report, level);
+        PortReports.Limit(report);
 
-        Assert.Equal(kept, report.OpenPorts.Count(port => port > 0));
+        Assert.Equal(PortReports.MaxPorts, report.OpenPorts.Count(port => port > 0));
     }
 
     private void RunAWhile()

@@ -11,7 +11,7 @@ public sealed class PlannedGapTests
 
     public PlannedGapTests()
     {
-        _cluster.AddNode("a", pullsAhead: true);
+        _cluster.AddNode("a");
         _cluster.Apply(Web("one"));
         _cluster.Applied += state => _seen.Add(EndpointView.Compute(state, state.Services["shop/web"])!);
     }

@@ -32,12 +32,11 @@ public sealed class NodeJudgeTests
         Assert.Equal(["", "silent", "silent", "down"], Judge(signs, 0, silent, silent + 1, down, down + 1));
     }
 
-    [Theory]
-    [InlineData(FormatLevel.Newest, 30_000, 30_000)]
-    [InlineData(FormatLevel.Fourth, 0, 3000)]
-    public void The_flag_and_an_earlier_format_level_know_only_one_step(int level, long flagMs, long down)
+    [Fact]
+    public void The_flag_knows_only_one_step()
     {
-        Found(level);
+        var (flagMs, down) = (30_000L, 30_000L);
+        Found(FormatLevel.Newest);
         var reached = new NodeSigns("a", new(true, 0)) { Reach = Reach.Reached };
 
         Assert.Equal(["", "down"], Judge(reached, flagMs, down, down + 1));

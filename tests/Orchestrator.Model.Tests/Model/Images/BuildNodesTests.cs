@@ -24,13 +24,13 @@ public sealed class BuildNodesTests
     }
 
     [Fact]
-    public void Nodes_that_are_down_drained_old_or_excluded_do_not_build()
+    public void Nodes_that_are_down_drained_or_excluded_do_not_build()
     {
         _nodes[1].Labels[BuildNodes.Label] = "false";
         Assert.Equal("c", Choose());
         _nodes[2].Availability = Availability.Drain;
         Assert.Equal("a", Choose());
-        _nodes[0].Description.RelaysCalls = false;
+        _nodes[0].Status = NodeStatus.NodeDown;
         Assert.Null(Choose());
     }
 
@@ -44,7 +44,7 @@ public sealed class BuildNodesTests
     }
 
     private static Node NodeOf(string id, long cpus) =>
-        new() { Id = id, Status = NodeStatus.NodeReady, Description = new() { NanoCpus = cpus, RelaysCalls = true } };
+        new() { Id = id, Status = NodeStatus.NodeReady, Description = new() { NanoCpus = cpus } };
 
     private string? Choose() => BuildNodes.Choose(_nodes, _reports, ["web", "api"])?.Id;
 

@@ -156,15 +156,6 @@ public sealed class CopyPlanTests
         Assert.Equal("a b|", Holders());
     }
 
-    [Fact]
-    public void Agents_of_the_first_release_are_not_asked()
-    {
-        _cluster.AddNode("a");
-        _cluster.AddNode("b");
-        _cluster.Do(Push(Image(1), "a", "latest"));
-        Assert.Empty(CopyPlan.Next(_cluster.State, _cluster.NowMs));
-    }
-
     /// <summary>Whatever happens to the nodes, no decision reduces the live copies below two. When all is calm, each
     /// image comes to two nodes, and stays there.</summary>
     [Fact]
@@ -174,7 +165,7 @@ public sealed class CopyPlanTests
             var cluster = new FakeCluster();
             var nodes = new[] { "a", "b", "c", "d", "e" };
             foreach (var node in nodes)
-                cluster.AddNode(node, pullsAhead: true);
+                cluster.AddNode(node);
             foreach (var (kind, node, image) in steps)
             {
                 Happen(cluster, kind, nodes[node], image);
@@ -258,7 +249,7 @@ public sealed class CopyPlanTests
     private void AddNodes(params IEnumerable<string> names)
     {
         foreach (var name in names)
-            _cluster.AddNode(name, pullsAhead: true);
+            _cluster.AddNode(name);
     }
 
     private void PushAndCopy()

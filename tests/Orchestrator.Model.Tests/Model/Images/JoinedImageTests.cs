@@ -18,9 +18,9 @@ public sealed class JoinedImageTests
     {
         foreach (var (name, architecture) in new[] { ("pc", "amd64"), ("pi", "arm64") })
         {
-            _cluster.AddNode(name, pullsAhead: true);
+            _cluster.AddNode(name);
             var description = _cluster.State.Nodes[name].Description.Clone();
-            (description.Architecture, description.RelaysCalls) = (architecture, true);
+            description.Architecture = architecture;
             _cluster.Do(new Operation { PutNode = new() { Id = name, Hostname = name, Description = description } });
         }
     }

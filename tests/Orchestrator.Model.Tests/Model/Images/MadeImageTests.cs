@@ -88,5 +88,5 @@ public sealed class MadeImageTests
         _cluster.Settle();
     }
 
-    private void AddNode(string id) => _cluster.AddNode(id, pullsAhead: true);
+    private void AddNode(string id) => _cluster.AddNode(id);
 }

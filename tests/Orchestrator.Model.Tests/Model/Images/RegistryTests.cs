@@ -14,8 +14,8 @@ public sealed class RegistryTests
 
     public RegistryTests()
     {
-        _cluster.AddNode("a", pullsAhead: true);
-        _cluster.AddNode("b", pullsAhead: true);
+        _cluster.AddNode("a");
+        _cluster.AddNode("b");
     }
 
     private RegistryRecords Registry => _cluster.State.Registry;

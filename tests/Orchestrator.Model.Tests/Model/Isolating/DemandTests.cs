@@ -137,16 +137,14 @@ public sealed class DemandTests
     }
 
     [Fact]
-    public void Below_level_four_the_keys_are_refused_and_the_state_ignores_a_demand()
+    public void Below_level_four_the_state_ignores_a_demand()
     {
         var old = new FakeCluster();
         old.Do(new Operation { PutCluster = new() { Id = "test", FormatLevel = FormatLevel.Third } });
-        var web = Specs.Service("web").At(Isolation.User).With(spec => spec.Egress = new EgressList());
 
         old.Do(Demand(Isolation.User));
 
         Assert.Empty(old.State.Accounts.Policies);
-        Assert.Equal(2, LevelRules.Errors(Specs.Stack("shop", web), FormatLevel.Third).Count());
     }
 
     [Fact]

@@ -7,7 +7,7 @@ internal static class IsolatingCluster
     /// <summary>Describes an agent that offers "user", and "sandbox" unless there is an obstacle.</summary>
     public static NodeDescription Agent(string obstacle = "") => new NodeDescription(Specs.Node(4, 8192))
     {
-        LimitsEgress = true, KnowsPreviews = true, KeepsStandbys = true,
+        LimitsEgress = true, KeepsStandbys = true,
         Isolations =
         {
             new IsolationTrial { Level = Isolation.User },
@@ -15,13 +15,13 @@ internal static class IsolatingCluster
         },
     };
 
-    /// <param name="isCurrent">True for an agent that prepares replicas, and changes their egress lists.</param>
+    /// <param name="isCurrent">True for an agent that changes the egress lists of running replicas.</param>
     public static void Offer(this FakeCluster cluster, string node, string obstacle = "", bool isCurrent = false)
     {
         if (!cluster.State.Nodes.ContainsKey(node))
             cluster.AddNode(node);
         var put = new PutNode { Id = node, Hostname = node, Description = Agent(obstacle) };
-        put.Description.PullsAhead = put.Description.ChangesEgress = isCurrent;
+        put.Description.ChangesEgress = isCurrent;
         cluster.Do(new Operation { PutNode = put });
     }
 

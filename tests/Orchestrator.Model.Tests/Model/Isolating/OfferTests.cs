@@ -17,16 +17,12 @@ public sealed class OfferTests
     [Fact]
     public void A_replica_waits_with_the_obstacles_of_the_nodes_and_holds_up_no_other_service()
     {
-        _cluster.AddNode("old");
         _cluster.Offer("a", "runsc is missing");
 
         _cluster.Apply(Web, Specs.Service("worker", 4).With(spec => spec.Egress = new EgressList()));
 
         Assert.Contains("1 node does not offer the isolation sandbox (runsc is missing)", Only.Message);
-        Assert.Contains("earlier release", Only.Message);
         Assert.Equal(["a", "a", "a", "a"], _cluster.Live("worker").Select(replica => replica.NodeId));
-        Assert.NotNull(_cluster.Propose(
-            new Operation { AssignReplica = new AssignReplica { ReplicaId = Only.Id, NodeId = "old" } }).Refusal);
         _cluster.Offer("a");
         _cluster.Settle();
         Assert.Equal("a", Only.NodeId);
@@ -49,6 +45,16 @@ public sealed class OfferTests
     }
 
     [Fact]
+    public void A_stored_entry_cannot_give_an_isolated_replica_to_an_agent_without_limits()
+    {
+        _cluster.AddNode("old");
+        _cluster.Apply(Web);
+
+        Assert.NotNull(_cluster.Propose(
+            new Operation { AssignReplica = new AssignReplica { ReplicaId = Only.Id, NodeId = "old" } }).Refusal);
+    }
+
+    [Fact]
     public void A_volume_does_not_draw_a_replica_to_a_weaker_node()
     {
         _cluster.AddNode("old");
@@ -59,29 +65,8 @@ public sealed class OfferTests
         _cluster.Apply(Web.Mount("data"));
 
         var next = _cluster.Live("web").Single(replica => replica.Spec.Container.Isolation == Isolation.Sandbox);
-        Assert.Contains("earlier release", next.Message);
+        Assert.Contains("does not offer the isolation sandbox", next.Message);
         Assert.False(next.IsPlaced());
-    }
-
-    [Fact]
-    public void A_node_that_returns_with_an_older_agent_loses_its_isolated_replicas()
-    {
-        _cluster.Offer("a");
-        _cluster.Apply(Web);
-        _cluster.Offer("b");
-        var register = new Register
-        {
-            NodeId = "a", Hostname = "a", Description = Specs.Node(4, 8192),
-            Replicas = { new SetObservedReport { ReplicaId = Only.Id, Observed = Only.Observed } },
-        };
-        var operations = Registration.Operations(register, _cluster.State);
-
-        _cluster.Do(operations[0]);
-        Assert.Equal(DesiredState.DesiredShutdown, Told("a").Desired);
-        _cluster.Do(operations);
-        _cluster.Settle();
-
-        Assert.Equal("b", Only.NodeId);
     }
 
     [Fact]

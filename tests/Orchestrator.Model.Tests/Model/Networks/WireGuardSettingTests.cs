@@ -41,7 +41,6 @@ public sealed class WireGuardSettingTests
         old.Do(new Operation { UpdateCluster = new UpdateCluster { Wireguard = true } });
 
         Assert.False(old.State.AllInTunnel());
-        Assert.NotNull(LevelRules.Error(new UpdateCluster { Wireguard = true }, FormatLevel.Third));
     }
 
     [Fact]
@@ -74,15 +73,6 @@ public sealed class WireGuardSettingTests
     }
 
     [Fact]
-    public void An_agent_that_would_send_plain_text_is_refused()
-    {
-        Turn(true);
-        var register = new Register { NodeId = "old", Hostname = "old", Description = Specs.Node(1, 1024) };
-
-        Assert.Contains("upgrade", RegisterCheck.Refusal(_cluster.State, register), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void An_agent_hears_of_each_change_and_of_the_order_of_relays()
     {
         Add("a", _ => { });
@@ -93,7 +83,7 @@ public sealed class WireGuardSettingTests
 
         Turn(true);
         var change = told.Difference(view = ClusterView.Of(_cluster.State, view));
-        Assert.Equal((true, true), (change?.Wireguard, change?.Peers.Single().RelaysLast));
+        Assert.Equal((true, true), (change?.Wireguard, change?.PutPeers.Single().RelaysLast));
         Assert.True(told.Whole(view).Wireguard);
 
         Turn(false);

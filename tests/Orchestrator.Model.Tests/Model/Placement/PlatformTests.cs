@@ -164,14 +164,6 @@ public sealed class PlatformTests
     }
 
     [Fact]
-    public void Nothing_is_recorded_while_a_server_is_of_an_earlier_release()
-    {
-        var web = Specs.Service("web");
-        RecordedPlatforms.Resolve(new StandbyStory(level: FormatLevel.Third).Cluster.State, "shop", web, [Arm]);
-        Assert.Empty(web.ImagePlatforms);
-    }
-
-    [Fact]
     public void Malformed_platforms_of_a_registry_are_not_stored()
     {
         string[] malformed = ["linux", "linux/", "linux/a\nb", $"a/{new string('b', 99)}"];

@@ -35,16 +35,13 @@ public sealed class CopyPlanTests
     }
 
     [Fact]
-    public void The_copy_waits_for_a_node_that_is_down_but_not_for_an_upgrade()
+    public void The_copy_waits_for_a_node_that_is_down()
     {
         var story = new CopyStory();
         story.Apply(CopyStory.File());
 
         story.Cluster.PowerOff("a");
         Assert.Equal(("volume shop_data is on a, which is down", false), (story.Plan.Obstacle, story.Plan.IsHopeless));
-        story.Cluster.Register("d");
-
-        Assert.True(story.Plan.IsHopeless);
     }
 
     [Fact]

@@ -14,14 +14,6 @@ internal sealed class CopyStory
     public CopyStory(FakeCluster? cluster = null)
     {
         Cluster = cluster ?? DataCluster.Start();
-        Cluster.Do(Cluster.State.Nodes.Values.Select(node => new Operation
-        {
-            PutNode = new PutNode
-            {
-                Id = node.Id, Hostname = node.Id,
-                Description = new NodeDescription(node.Description) { KnowsPreviews = true },
-            },
-        }));
         Allow("preview:data");
     }
 

@@ -122,17 +122,6 @@ public sealed class PreviewGateTests
     }
 
     [Fact]
-    public void A_node_that_cannot_close_a_network_gets_no_replica()
-    {
-        _story.Apply(CopyStory.File());
-        _story.Cluster.Register("c");
-
-        _story.EndCopy();
-
-        Assert.Contains("cannot close network", _story.Newest("db").Message);
-    }
-
-    [Fact]
     public void A_preview_with_data_rests_while_its_permit_is_withdrawn()
     {
         _story.Apply(CopyStory.File());

@@ -14,7 +14,6 @@ internal sealed class Answering
         {
             Cluster.AddNode(name);
             var put = new PutNode { Id = name, Hostname = name, Description = Specs.Node(4, 8192) };
-            put.Description.RelaysCalls = true;
             Cluster.Do(new Operation { PutNode = put });
             _answers[name] = new ExaminePathsResponse();
         }

@@ -89,7 +89,7 @@ public sealed class FollowingTests
     public void An_edit_that_cannot_be_sent_is_refused()
     {
         _nodes.Say(_node, Config, NodePath.PathDelivered, null);
-        Assert.Contains("too old", Decide("v2").Error, StringComparison.Ordinal);
+        Assert.Contains("has not described", Decide("v2").Error, StringComparison.Ordinal);
         Say(new DirectoryFacts { Version = "v1", Obstacle = "a container has made its own b", EditCount = 1 });
         Assert.Contains("has made its own b", Decide("v2").Error, StringComparison.Ordinal);
         _nodes.Silence(_node);

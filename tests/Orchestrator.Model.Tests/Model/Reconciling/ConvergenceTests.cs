@@ -91,7 +91,7 @@ public sealed class ConvergenceTests
         var cluster = new FakeCluster();
         cluster.Applied += new Laws().Check;
         foreach (var node in s_nodes)
-            cluster.AddNode(node, cpus: 4, memoryMiB: 4096, pullsAhead: node != "d");
+            cluster.AddNode(node, cpus: 4, memoryMiB: 4096);
         return cluster;
     }
 

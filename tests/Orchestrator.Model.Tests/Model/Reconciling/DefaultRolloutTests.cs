@@ -37,11 +37,11 @@ public sealed class DefaultRolloutTests
         Assert.Equal(before, story.Cluster.State.Replicas.Keys);
     }
 
-    [Theory, InlineData(1, false), InlineData(1, true), InlineData(8, false), InlineData(8, true)]
-    public void Without_room_one_replica_at_a_time_stops_first(int replicas, bool pullsAhead)
+    [Theory, InlineData(1), InlineData(8)]
+    public void Without_room_one_replica_at_a_time_stops_first(int replicas)
     {
         var cluster = new FakeCluster();
-        cluster.AddNode("a", cpus: replicas, pullsAhead: pullsAhead);
+        cluster.AddNode("a", cpus: replicas);
         cluster.Apply(Resolve(Web("one", replicas).Reserve(1, 1)));
         cluster.Settle(2000);
         var serving = new List<int>();
@@ -59,7 +59,7 @@ public sealed class DefaultRolloutTests
         static ServiceSpec[] Both(string image) => Resolve(
             Web(image).Reserve(1, 1), Specs.Service("api", image: image).Route("api.test").Reserve(1, 1));
         var cluster = new FakeCluster();
-        cluster.AddNode("a", cpus: 3, pullsAhead: true);
+        cluster.AddNode("a", cpus: 3);
         cluster.Apply(Both("one"));
         cluster.Settle(2000);
 

@@ -10,10 +10,10 @@ public sealed class ElderTests
 
     public ElderTests()
     {
-        _cluster.AddNode("a", pullsAhead: true);
+        _cluster.AddNode("a");
         _cluster.Apply(Web("one"));
         _cluster.Settle(2000);
-        _cluster.AddNode("b", pullsAhead: true);
+        _cluster.AddNode("b");
     }
 
     private Replica Old => Assert.Single(_cluster.Live("web"), replica => replica.Spec.Container.Image == "one");

@@ -59,7 +59,7 @@ public sealed class HaltedUpdateTests
     public void A_failed_update_is_tried_again_beside_an_old_replica_that_was_never_healthy()
     {
         var cluster = new FakeCluster();
-        cluster.AddNode("a", pullsAhead: true);
+        cluster.AddNode("a");
         cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));
         cluster.Settle(2000);
         var old = cluster.State.Replicas.Values.Single();

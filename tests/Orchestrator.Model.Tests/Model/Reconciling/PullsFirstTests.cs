@@ -112,16 +112,6 @@ public sealed class PullsFirstTests
     }
 
     [Fact]
-    public void Agents_that_cannot_pull_ahead_are_not_waited_for()
-    {
-        AddNodes("a");
-        _cluster.AddNode("old", cpus: 16);
-        Apply(Specs.Service("web", 1, "v1").With(s => s.Constraints.Add("node.hostname==old")));
-        Apply(Specs.Service("web", 1, "v2").With(s => s.Constraints.Add("node.hostname==old")), steps: 20);
-        Assert.Equal("v2", Running().Spec.Container.Image);
-    }
-
-    [Fact]
     public void A_stable_replica_leaves_a_drained_node_when_the_next_one_has_the_image()
     {
         AddNodes("a", "b");
@@ -144,7 +134,7 @@ public sealed class PullsFirstTests
         Apply(Spec("v1"));
         var node = Running().NodeId;
         foreach (var other in _cluster.State.Nodes.Keys.Where(n => n != node).ToList())
-            _cluster.AddNode(other, cpus: 32, memoryMiB: 65536, pullsAhead: true);
+            _cluster.AddNode(other, cpus: 32, memoryMiB: 65536);
         Apply(Spec("v2"), steps: 1);
         Assert.Equal(node, Preparing().Preparation.NodeId);
     }
@@ -182,7 +172,7 @@ public sealed class PullsFirstTests
     private void AddNodes(params IEnumerable<string> names)
     {
         foreach (var name in names)
-            _cluster.AddNode(name, pullsAhead: true);
+            _cluster.AddNode(name);
     }
 
     /// <param name="service">The only service of the stack.</param>

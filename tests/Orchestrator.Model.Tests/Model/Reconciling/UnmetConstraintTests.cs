@@ -13,8 +13,8 @@ public sealed class UnmetConstraintTests
 
     public UnmetConstraintTests()
     {
-        _cluster.AddNode("a", pullsAhead: true);
-        _cluster.AddNode("b", pullsAhead: true);
+        _cluster.AddNode("a");
+        _cluster.AddNode("b");
     }
 
     private List<Replica> Serving => _cluster.Live("web").FindAll(replica => replica.IsServing());

@@ -55,13 +55,11 @@ public sealed class OpenQuestionTests
     }
 
     [Fact]
-    public void A_cluster_with_servers_of_the_last_release_stores_no_question()
+    public void An_entry_below_the_sixth_level_stores_no_question()
     {
         var cluster = new FakeCluster();
         cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Fifth } });
-        var question = new ChangeFinding(FindingKind.SharedPath, "/srv", "it is shared") { Stack = "shop" };
 
-        Assert.Empty(OpenQuestions.Record(cluster.State, [question], _ => false, 0));
         Assert.NotNull(cluster.Propose(new Operation { NoteQuestions = new NoteQuestions() }).Refusal);
     }
 

@@ -11,17 +11,6 @@ namespace Orchestrator.Tests.Model.Routes;
 public sealed class RouteOptionTests
 {
     [Fact]
-    public void Older_servers_and_agents_never_serve_a_route_without_its_options()
-    {
-        var service = Protected("v1");
-
-        Assert.Single(LevelRules.Errors(Specs.Stack("shop", service), FormatLevel.Second));
-        Assert.Equal(0, service.Http[0].ForAgents(service).Port);
-        Assert.Equal(0, new HttpRoute { Port = 80 }.ForAgents(service).Port);
-        Assert.Equal(service.Http[0], service.Http[0].ForAgents(service).ForUsers());
-    }
-
-    [Fact]
     public void An_undo_brings_no_removed_user_back() =>
         Assert.Equal(Protected("new"), HttpRoutes.KeepCertificates(Protected("new"), Protected("old")));
 

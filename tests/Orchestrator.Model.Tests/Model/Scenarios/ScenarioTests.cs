@@ -59,7 +59,7 @@ public sealed class ScenarioTests
                 case ["node", var name, .. var options]:
                     var o = Options(options);
                     _cluster.AddNode(name, Number(o, "cpus", 4), Number(o, "memory", 8192), o.Where(p => p.Key.StartsWith("label.", StringComparison.Ordinal))
-                        .Select(p => KeyValuePair.Create(p.Key[6..], p.Value)), pullsAhead: o.ContainsKey("pulls"));
+                        .Select(p => KeyValuePair.Create(p.Key[6..], p.Value)));
                     break;
                 case ["apply", var stack, .. var services]:
                     Propose(Specs.Put(Specs.Stack(stack, services.Select(Service)).WithItsVolumes().WithItsNetworks()));

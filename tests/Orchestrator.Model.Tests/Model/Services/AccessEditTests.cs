@@ -30,7 +30,7 @@ public sealed class AccessEditTests
 
         var endpoint = EndpointView.Compute(story.Cluster.State, story.Web)!;
         Assert.Empty(endpoint.Ports);
-        Assert.Equal((80, 1), (endpoint.Http[0].OptionsPort, endpoint.Http[0].Options?.Allow.Count));
+        Assert.Equal((80, 1), (endpoint.Http[0].Port, endpoint.Http[0].Options?.Allow.Count));
     }
 
     private static ServiceSpec Web(string image, int port) => new ServiceSpec(Specs.Service("web", image: image))

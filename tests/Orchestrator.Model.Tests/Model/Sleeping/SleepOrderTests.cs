@@ -164,6 +164,5 @@ public sealed class SleepOrderTests
         };
         var stack = Specs.Stack("shop", web);
         Assert.Equal(7, SpecRules.Check(stack).Count(error => error.Contains("x-orc-sleep", StringComparison.Ordinal)));
-        Assert.Single(LevelRules.Errors(stack, FormatLevel.Third));
     }
 }

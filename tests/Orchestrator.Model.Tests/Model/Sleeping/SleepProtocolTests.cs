@@ -130,20 +130,6 @@ public sealed class SleepProtocolTests
         Assert.True(_story.Rests("web"));
     }
 
-    [Fact]
-    public void An_old_agent_wakes_all_services_until_it_is_upgraded()
-    {
-        _story.ApplyAndSleep(Sleeper("web"));
-        _story.AddNode("c", isOld: true);
-        _story.Pass(3 * IdleMs);
-        Assert.Equal(
-            "shop/web stays awake, because the agent of c is too old to wake it; run `orc upgrade`",
-            _story.Plan.Explain(_story["web"]));
-
-        _story.AddNode("c");
-        _story.Until("web", SleepPhase.Asleep);
-    }
-
     [Theory, InlineData("db"), InlineData("web")]
     public void The_stop_of_an_old_replica_does_not_use_up_the_timeout(string asked)
     {

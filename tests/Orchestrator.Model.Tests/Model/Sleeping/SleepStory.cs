@@ -51,13 +51,10 @@ internal sealed class SleepStory
     public static ServiceSpec Needing(ServiceSpec spec, string other) => spec.With(_ => spec.DependsOn.Add(
         new Dependency { Service = other, Required = true, Condition = DependencyCondition.ServiceHealthy }));
 
-    public void AddNode(string name, bool isOld = false)
+    public void AddNode(string name)
     {
         Cluster.AddNode(name);
-        var description = new NodeDescription(State.Nodes[name].Description) { WakesServices = !isOld };
-        Cluster.Do(new Operation { PutNode = new PutNode { Id = name, Hostname = name, Description = description } });
-        if (!isOld)
-            _ledgers[name] = new SleepLedger();
+        _ledgers[name] = new SleepLedger();
     }
 
     public void Apply(params ServiceSpec[] services) =>

@@ -123,15 +123,6 @@ public sealed class LeaseRecallsTests
     }
 
     [Fact]
-    public void A_standby_whose_upgrade_was_taken_back_need_not_answer()
-    {
-        Cluster.Register("b", extends: false);
-        _story.Lose("a");
-
-        Assert.Equal("b", Cluster.Place());
-    }
-
-    [Fact]
     public void A_standby_extends_leases_as_soon_as_both_agents_can()
     {
         var story = new StandbyStory();

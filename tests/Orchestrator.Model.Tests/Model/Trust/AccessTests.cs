@@ -116,7 +116,7 @@ public sealed class AccessTests
         _cluster.Do(new Operation { PutCluster = new() { Id = "old", FormatLevel = FormatLevel.First } });
         _cluster.AddNode("a");
         foreach (var change in new[] { Token("t", 0), Revoke(Admin, "alice"), new() { RemoveToken = "t" } })
-            Refused("upgrade all servers first", change);
+            Refused("cannot be used yet", change);
         _cluster.Do(
             new Operation { SetNodeStatus = new() { NodeId = "a", Status = NodeStatus.NodeDown } },
             new Operation { RemoveNode = new() { NodeId = "a", Revoke = true } });

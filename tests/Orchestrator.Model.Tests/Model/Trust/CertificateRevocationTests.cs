@@ -103,7 +103,7 @@ public sealed class CertificateRevocationTests
     }
 
     [Fact]
-    public void Below_the_seventh_level_one_certificate_ends_with_a_warning()
+    public void An_entry_below_the_seventh_level_cannot_revoke_a_lineage()
     {
         var state = ClusterState.Empty.Apply(
             new Change { Operations = { new Operation { PutCluster = new() { Id = "c", FormatLevel = 6 } } } }, 1, 1);
@@ -112,8 +112,6 @@ public sealed class CertificateRevocationTests
         var asked = new Revocation(revocation.Record) { Name = SerialNumbers.Continue(held.Serial) + "ABCDEF" };
         var change = new Change { Operations = { new Operation { ChangeAccess = new() { Revoke = asked } } } };
 
-        Assert.Equal((null, ""), (revocation.Record.UntracedCopies, revocation.Note));
-        Assert.Contains("renewed copies of it still work", revocation.Warnings().First(), StringComparison.Ordinal);
         Assert.NotNull(state.State.Apply(change, 2, 1).Result.Refusal);
     }
 

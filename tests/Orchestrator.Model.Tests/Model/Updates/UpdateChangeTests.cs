@@ -187,11 +187,9 @@ public sealed class UpdateChangeTests
     }
 
     [Fact]
-    public void Servers_of_an_earlier_release_keep_the_key_and_its_operations_out()
+    public void Entries_below_the_fourth_level_cannot_update_images()
     {
         var cluster = DataCluster.Start(level: FormatLevel.Third);
-        var error = Assert.Single(StackValidation.Validate(Specs.Stack("shop", Followed("web")), cluster.State));
-        Assert.Contains("x-orc-update", error, StringComparison.Ordinal);
         Operation[] operations =
         [
             new Operation { NoteImage = new NoteImage { ServiceId = "shop/db" } },

@@ -10,19 +10,18 @@ public sealed class FileAtStopTests
 
     private readonly FakeCluster _cluster = new();
 
-    public static TheoryData<string, bool, bool> Moves => new(
+    public static TheoryData<string, bool> Moves => new(
         from cause in new[] { "drain", "constraint", "update", "early drain", "drain with overlap" }
-        from pullsAhead in new[] { false, true }
         from writes in new[] { false, true }
-        select (cause, pullsAhead, writes));
+        select (cause, writes));
 
     [Theory, MemberData(nameof(Moves))]
-    public void The_report_of_the_end_decides_the_node(string cause, bool pullsAhead, bool writes)
+    public void The_report_of_the_end_decides_the_node(string cause, bool writes)
     {
         var db = Specs.Service("db").Bind(StateFile).With(spec => spec.VolumeOverlap = cause == "drain with overlap");
-        _cluster.AddNode("a", pullsAhead: pullsAhead);
+        _cluster.AddNode("a");
         _cluster.Apply(db);
-        _cluster.AddNode("b", pullsAhead: pullsAhead);
+        _cluster.AddNode("b");
         var old = _cluster.Live("db").Single();
 
         Begin(cause, db.Clone());

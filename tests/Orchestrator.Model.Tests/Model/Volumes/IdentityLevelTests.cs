@@ -62,35 +62,6 @@ public sealed class IdentityLevelTests
     }
 
     [Fact]
-    public void Below_the_level_the_state_has_nothing_that_the_last_release_lacks()
-    {
-        var story = new StandbyStory(60_000, extends: true, FormatLevel.Third);
-        var cluster = story.Cluster;
-        cluster.Applied += state =>
-        {
-            Assert.All(state.Volumes.Values.SelectMany(volume => volume.Copies), AssertOld);
-            Assert.All(state.Nodes.Values, AssertOld);
-        };
-        var backup = cluster.State;
-
-        cluster.Register("a", "second", extends: true);
-        story.HandOver();
-        story.ReportCopy(story.Group.Record.NodeId);
-        story.Lose("b");
-        Assert.NotEqual("b", story.Group.OwnerId);
-        var last = cluster.State;
-        cluster.RestoreAlone(backup);
-        cluster.ReturnFrom(last, story.Cluster.State.Nodes.Keys.Last());
-        cluster.Do(new Operation
-        {
-            AdoptVolumes = new AdoptVolumes
-            {
-                NodeId = "c", Volumes = { new StoredVolume { Name = Data, Identity = DataIdentities.First("x", "c") } },
-            },
-        });
-    }
-
-    [Fact]
     public void Below_the_level_the_new_operations_are_refused()
     {
         var story = new StandbyStory(level: FormatLevel.Third);
@@ -124,18 +95,5 @@ public sealed class IdentityLevelTests
 
         Assert.Equal(isCurrent ? "new" : "", cluster.Place());
         Assert.Equal(isCurrent ? current : [], cluster.State.FilesOn("new"));
-    }
-
-    // The fields of format level 4 have the numbers from 500 on.
-    private static void AssertOld(Google.Protobuf.IMessage message)
-    {
-        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder().Where(f => f.Name != "description"))
-        {
-            var value = field.Accessor.GetValue(message);
-            if (field.FieldNumber >= 500)
-                Assert.Equal(field.Accessor.GetValue(message.Descriptor.Parser.ParseFrom([])), value);
-            else if (value is Google.Protobuf.IMessage inner)
-                AssertOld(inner);
-        }
     }
 }
