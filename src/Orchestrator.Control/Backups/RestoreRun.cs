@@ -74,16 +74,21 @@ internal sealed class RestoreRun(
         var sets = step.Volumes.GroupBy(volume => volume.Set).Select(set =>
         {
             var progress = RestoreSteps.Of(responses, $"volume {set.First().Data.Name}");
-            var tars = set.Select(volume => TarOf(volume, backups.PartOf(volume), progress, cancellation)).ToList();
+            var tars = set.Select(volume => TarOf(volume, backups.PartOf(volume), cancellation)).ToList();
             return (Progress: progress, Tars: tars, set.First().Backup!.AtMs);
         }).ToList();
-        var restore = new VolumeRestore(work, changes, sets[0].Progress)
+        var restore = new VolumeSwitch(work, changes)
         {
-            ArrivesFirst = plan.Request.Replaces,
-            AlsoHeld = [.. step.AlsoHeld.Select(data => (data.Volume.Name, VolumeLookup.NodeOf(State, data.Copy)))],
+            AlsoHeld =
+            [
+                .. step.AlsoHeld.Select(data => new HeldCopy(
+                    data.Volume.Name, VolumeLookup.NodeOf(State, data.Copy), "waits for the restore of its stack")),
+            ],
         };
         var all = sets.SelectMany(set => set.Tars).ToList();
-        var sums = await restore.RunAsync(all, plan.Request.Replaces, cancellation);
+        var incoming = sets.SelectMany(
+            set => set.Tars, (set, tar) => new TarUpload(work, tar, set.Progress).ToIncoming());
+        var sums = await restore.RunAsync([.. incoming], plan.Request.Replaces, cancellation);
         await CountAsync([.. step.Volumes.Select(backups.PartOf)]);
         foreach (var (progress, tars, atMs) in sets)
             await progress.EndAsync(
@@ -105,13 +110,12 @@ internal sealed class RestoreRun(
             await changes.ProposeAsync(operations);
     }
 
-    private RestoredTar TarOf(
-        PlannedVolume volume, StoredPart part, TransferProgress progress, CancellationToken cancellation)
+    private RestoredTar TarOf(PlannedVolume volume, StoredPart part, CancellationToken cancellation)
     {
         var (data, node) = (volume.Data, volume.Node!);
         var place = new RestorePlace(data.Volume.Name, node, VolumeLookup.NodeOf(State, data.Copy));
         PathTransfers.Check(State, place.Volume, place.Replaces, node);
-        return new RestoredTar(place, part.ReadAsync(cancellation), part.NeededBytes) { Progress = progress };
+        return part.ToTar(place, cancellation);
     }
 
     private static async Task TryAsync(Action<string> report, Func<Task> restore)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
@@ -34,4 +35,7 @@ internal sealed record StoredPart(ScheduleFiles Files, string Name)
         await foreach (var data in backup.ReadAsync(cancellation))
             yield return data;
     }
+
+    public RestoredTar ToTar(RestorePlace place, CancellationToken cancellation) =>
+        new RestoredTar(place, ReadAsync(cancellation), NeededBytes) { Again = ReadAsync(cancellation) };
 }

@@ -73,10 +73,8 @@ internal sealed class StoredVolumeBackups(
         await progress.BeginAsync($"gets the files of {parts[0].Name}{DescribeOthers(parts)}", cancellation);
         List<RestoredTar> tars =
         [
-            new RestoredTar(PlaceOf(schedule, request), first.ReadAsync(cancellation), parts[0].NeededBytes),
-            .. from part in parts.Skip(1)
-               select new RestoredTar(
-                   PlaceOf(part.Schedule, request), part.ReadAsync(cancellation), part.NeededBytes),
+            parts[0].ToTar(PlaceOf(schedule, request), cancellation) with { Tar = first.ReadAsync(cancellation) },
+            .. parts.Skip(1).Select(part => part.ToTar(PlaceOf(part.Schedule, request), cancellation)),
         ];
         var sum = await transfers.RestoreAsync(tars, request.Stop, progress, caller, cancellation);
         var warnings = search.Warnings.Concat(MoveWarnings.Of(store.State, tars[0].Place.Volume, tars[0].Place.Node));

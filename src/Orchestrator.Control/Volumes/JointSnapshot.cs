@@ -51,7 +51,7 @@ internal sealed class JointSnapshot(
             if (!isRefused)
                 seat.NoteCopy();
             await Task.WhenAll(orders.Where(_ => !isRefused)
-                .Select(order => VolumeTransfers.TryAskAsync(_streams, node, Decline(order))));
+                .Select(order => _streams.TryAskAsync(node, Decline(order))));
         }
         await seat.StepAsideAsync(cancellation);
         await foreach (var tar in ReadApartAsync(copied, cancellation))
@@ -152,7 +152,7 @@ internal sealed class JointSnapshot(
         }
         finally
         {
-            await Task.WhenAll(orders.Select(order => VolumeTransfers.TryAskAsync(_streams, node, Decline(order))));
+            await Task.WhenAll(orders.Select(order => _streams.TryAskAsync(node, Decline(order))));
         }
     }
 

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -12,6 +13,26 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
 
     /// <summary>The name of the volume on the receiving node, if it differs.</summary>
     public string? Name { get; init; }
+
+    /// <summary>Copies a volume that replicas may still write, and its last changes after their stop.</summary>
+    public Task<VolumeSum> FollowAsync(
+        ClusterState state, Volume volume, VolumeCopy copy, SwitchPart part, CancellationToken cancellation)
+    {
+        async Task AwaitStopAsync()
+        {
+            var limit = VolumeHold.LongestWait(state, volume.Name, from.Id).TotalSeconds;
+            await progress.BeginAsync(
+                FormattableString.Invariant($"waits until nothing uses it on {from.Hostname}, at most {limit:0} s"),
+                cancellation);
+            await part.AwaitStopAsync(cancellation);
+            await progress.BeginAsync("copies the last changes", cancellation);
+        }
+        var read = new VolumeCall
+        {
+            Name = volume.Name, Arrival = copy.Arrival, Unused = !part.IsUsed, Passes = part.IsUsed,
+        };
+        return RunAsync(read, part.Arrival, AwaitStopAsync, cancellation);
+    }
 
     /// <param name="read">The request to the sending node. If <c>Passes</c> is set, containers may still write to the
     /// volume at first. After they have stopped, the node sends what has changed.</param>

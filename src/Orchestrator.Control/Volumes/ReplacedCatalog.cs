@@ -45,7 +45,7 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
         Task.WhenAll(
             from found in All(state, work)
             where found.Files.Volume == volume && found.Files.Identity?.Id == identity.Id
-            select VolumeTransfers.TryAskAsync(new VolumeStreams(work.Streams), found.Node, Removal(found.Files)));
+            select new VolumeStreams(work.Streams).TryAskAsync(found.Node, Removal(found.Files)));
 
     public static int Count(LeaderWork work, string nodeId, string volume) =>
         work.Sessions.Machines.Replaced().Count(found => found.NodeId == nodeId && found.Files.Volume == volume);

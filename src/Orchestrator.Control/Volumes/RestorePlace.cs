@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Volumes;
@@ -10,6 +11,8 @@ namespace Orchestrator.Control.Volumes;
 /// <param name="Replaces">The node whose copy is replaced, or null if there is none.</param>
 internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
 {
+    public bool IsPath => DataPaths.IsPath(Volume);
+
     /// <summary>Chooses the node for the data of a backup. The name may be VOLUME@NODE, as that of a schedule.
     /// </summary>
     public static RestorePlace Of(ClusterState state, SnapshotVolumeRequest request)
@@ -34,6 +37,10 @@ internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
         return volume is null ? new(VolumeLookup.NameOf(name), node, null)
             : new(volume.Name, node, ReplacedBy(state, volume, from, node));
     }
+
+    /// <summary>Returns the rest of a sentence whose subject is the first volume.</summary>
+    public static string Describe(Node node, IReadOnlyList<string> volumes) => $"is on {node.Hostname}"
+        + (volumes.Count == 1 ? "" : $", together with {string.Join(", ", volumes.Skip(1))}");
 
     /// <summary>Returns the operation that makes the received files the volume, and ends its hold.</summary>
     public Operation Switch(string arrival) => Replaces is { } old && old.Id != Node.Id

@@ -42,7 +42,7 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
     /// <summary>Deletes the snapshots of a removed volume. A node that does not answer does so itself later.</summary>
     public static Task RemoveAllAsync(ClusterState state, LeaderWork work, string volume) => Task.WhenAll(
         Holders(state, work, volume).Select(node =>
-            VolumeTransfers.TryAskAsync(new(work.Streams), node, Removal(volume, ""))));
+            new VolumeStreams(work.Streams).TryAskAsync(node, Removal(volume, ""))));
 
     /// <summary>Returns the snapshots with their nodes, the oldest first.</summary>
     public async Task<List<(Node Node, KeptSnapshot Snapshot)>> FindAsync(string name, CancellationToken cancellation)

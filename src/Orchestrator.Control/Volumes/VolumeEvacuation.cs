@@ -7,7 +7,6 @@ using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -33,7 +32,7 @@ internal sealed class VolumeEvacuation(
             var consent = new Consent(request.Accept, request.Asks);
             await transfers.CheckAsync(next.Volumes, from, to, consent, responses, stop.Token);
             var serving = next.ServiceIds.ToDictionary(id => id, CountServing);
-            var moves = next.Volumes.Select(name => Find(name, from, to)).ToList();
+            var moves = next.Volumes.Select(name => VolumeMove.Plan(store.State, name, from, to)).ToList();
             await MoveAsync(moves, work, changes, responses, stop.Token);
             await AwaitReturnAsync(serving, to, stop.Token);
         }
@@ -50,32 +49,21 @@ internal sealed class VolumeEvacuation(
             if (departure.FindObstacle(from) is { } obstacle)
                 throw Refusals.Precondition(obstacle);
             foreach (var volume in departure.Volumes)
-                Find(volume, from, departure.To!);
+                VolumeMove.Plan(store.State, volume, from, departure.To!);
         }
         return departures;
     }
 
-    private VolumeMove Find(string name, Node from, Node to)
-    {
-        var (volume, copy, _) = VolumeLookup.Copy(store.State, name, from.Id);
-        if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
-            throw Refusals.Precondition(doubt.ToString());
-        PathTransfers.Check(store.State, name, from, to);
-        return new VolumeMove(volume, copy, from, transfers.Target(volume, to.Id));
-    }
-
-    private async Task MoveAsync(
+    private static async Task MoveAsync(
         List<VolumeMove> moves, LeaderWork work, VolumeProposals changes, IServerStreamWriter<VolumeProgress> responses,
         CancellationToken cancellation)
     {
         using var turn = new SemaphoreSlim(1);
-        var joint = new JointMove(moves.Count);
-        var all = new ParallelOptions { MaxDegreeOfParallelism = moves.Count, CancellationToken = cancellation };
-        await Parallel.ForEachAsync(moves, all, async (move, stop) =>
-        {
-            var progress = new TransferProgress(new NamedProgress(responses, turn, move.Volume.Name));
-            await transfers.CopyAsync(move, stops: true, joint, work, changes, progress, stop);
-        });
+        var shown = moves.ConvertAll(
+            move => (Move: move, Progress: new TransferProgress(new NamedProgress(responses, turn, move.Volume.Name))));
+        var moved = await new VolumeMover(work, changes).RunAsync(shown, stops: true, cancellation);
+        foreach (var ((move, progress), (sum, warning)) in shown.Zip(moved))
+            await progress.EndAsync($"is on {move.To.Hostname}", sum, warning, cancellation);
     }
 
     // The next group may be another member of the same database, which must not stop before this one is back.

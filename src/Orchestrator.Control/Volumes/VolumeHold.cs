@@ -10,8 +10,8 @@ using Orchestrator.Model.Volumes;
 namespace Orchestrator.Control.Volumes;
 
 /// <summary>
-/// Keeps replicas away from one copy of a volume while its files are copied. This ends when the object is disposed or
-/// the volume has moved. If this leader fails, the next one allows the use of the copy again.
+/// Keeps replicas away from one copy of a volume while its files are copied. This ends when the object is disposed.
+/// If this leader fails, the next one allows the use of the copy again.
 /// </summary>
 internal sealed class VolumeHold : IAsyncDisposable
 {
@@ -93,18 +93,6 @@ internal sealed class VolumeHold : IAsyncDisposable
                 + "nothing was changed; try again"
             : $"volume {volume}: {users} may still run on {node.Hostname}, which does not answer. If that machine is "
                 + $"off, remove it from the cluster with `orc node rm --force {node.Hostname}`";
-    }
-
-    /// <summary>
-    /// Completes a move: the data on the other node becomes the volume, and replicas that use it run there from now on.
-    /// </summary>
-    public async Task MoveAsync(string nodeId, string arrival)
-    {
-        await _proposals.ProposeAsync(new Operation
-        {
-            ReleaseVolume = new ReleaseVolume { Name = _volume, NodeId = _nodeId, MovedTo = nodeId, Arrival = arrival },
-        });
-        _released = true;
     }
 
     public async ValueTask DisposeAsync()

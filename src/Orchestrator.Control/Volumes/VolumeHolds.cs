@@ -16,11 +16,11 @@ internal sealed class VolumeHolds(VolumeProposals changes, ReplicatedStore store
     }
 
     /// <summary>Stops all users at once, because the first ones would otherwise wait for the last.</summary>
-    public Task TakeAllAsync(
-        IEnumerable<(string Volume, Node Node)> copies, string reason, bool stop, CancellationToken cancellation) =>
+    public Task TakeAllAsync(IEnumerable<HeldCopy> copies, bool stop, CancellationToken cancellation) =>
         Task.WhenAll(copies.Select(async copy =>
         {
-            var hold = await VolumeHold.TakeAsync(changes, store, copy.Volume, copy.Node, reason, stop, cancellation);
+            var hold = await VolumeHold.TakeAsync(
+                changes, store, copy.Volume, copy.Node, copy.Reason, stop, cancellation);
             lock (_holds)
                 _holds.Add(hold);
         }));

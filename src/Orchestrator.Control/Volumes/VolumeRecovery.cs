@@ -39,7 +39,7 @@ internal sealed class VolumeRecovery(
             await transfers.RestoreAsync(StartOf(request, target, node, files), tar, responses, caller, cancellation);
             return;
         }
-        RestorePart PartOf(ReplacedFiles each, string volume) => new RestorePart(
+        KeptFiles PartOf(ReplacedFiles each, string volume) => new KeptFiles(
             Read(each), node, RestorePlace.Of(store.State, StartOf(request, volume, node, each)), each.ReplacedMs);
         var parts = request.To.Length > 0 ? [PartOf(files, target)]
             : Together(work, node, files).ConvertAll(each => PartOf(each, each.Volume));

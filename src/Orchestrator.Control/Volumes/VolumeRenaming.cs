@@ -51,22 +51,17 @@ internal sealed class VolumeRenaming(ReplicatedStore store, Proposals proposals,
         var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, "");
         CheckCopy(volume, copy, node, request.To);
         await progress.BeginAsync($"is copied on {node.Hostname}", stop);
-        await using var holds = new VolumeHolds(changes, store);
-        await holds.TakeAsync([volume.Name], node, $"is being renamed to {request.To}", request.Stop, stop);
-        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
-        var (streams, arrival) = (new VolumeStreams(work.Streams), transfer.NewArrival());
-        var sum = await VolumeTransfers.DeclinedOnFailureAsync(work, node, request.To, arrival, async () =>
+        var nodes = new NodeToNode(new VolumeStreams(work.Streams), node, node, progress) { Name = request.To };
+        var incoming = new IncomingVolume(
+            new RestorePlace(request.To, node, null),
+            (part, cancellation) => nodes.FollowAsync(store.State, volume, copy, part, cancellation));
+        var rename = new RenameVolume { Name = volume.Name, To = request.To, CopiedOn = node.Id };
+        var renaming = new VolumeSwitch(work, changes)
         {
-            var read = VolumeSnapshots.Read(volume, store.State.Volumes[volume.Name].On(node.Id)!, unused: true);
-            var copied = await new NodeToNode(streams, node, node, progress) { Name = request.To }
-                .RunAsync(read, arrival, () => Task.CompletedTask, stop);
-            var put = new PutVolume { Name = request.To, NodeId = node.Id, Arrival = arrival };
-            var rename = new RenameVolume { Name = volume.Name, To = request.To, CopiedOn = node.Id };
-            await holds.EndAsync([new Operation { PutVolume = put }, new Operation { RenameVolume = rename }]);
-            return copied;
-        });
-        await VolumeTransfers.FinishArrivalAsync(streams, node, request.To, arrival);
-        return sum;
+            AlsoHeld = [new HeldCopy(volume.Name, node, $"is being renamed to {request.To}")],
+            AlsoChanged = [new Operation { RenameVolume = rename }],
+        };
+        return (await renaming.RunAsync([incoming], request.Stop, stop))[0];
     }
 
     private void CheckCopy(Volume volume, VolumeCopy copy, Node node, string to)

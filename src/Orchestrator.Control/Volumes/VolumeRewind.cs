@@ -24,7 +24,7 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
 
     /// <summary>Copies all parts, and then puts them in place in a single change.</summary>
     public async Task RestoreAsync(
-        List<RestorePart> parts, bool stops, IServerStreamWriter<VolumeProgress> responses, Caller caller,
+        List<KeptFiles> parts, bool stops, IServerStreamWriter<VolumeProgress> responses, Caller caller,
         CancellationToken cancellation)
     {
         if (caller.DryRun is not null)
@@ -36,28 +36,16 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         var progress = new TransferProgress(responses);
-        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
-        parts = parts.ConvertAll(part => part with { Arrival = transfer.NewArrival() });
         var streams = new VolumeStreams(work.Streams);
-        try
-        {
-            foreach (var part in parts)
-                await CopyAsync(streams, part, progress, stop.Token);
-            await SwitchAsync(new(proposals, work, caller.Actor), streams, parts, stops, stop.Token);
-        }
-        catch when (!work.Lost.IsCancellationRequested)
-        {
-            await TellAsync(streams, parts, VolumeVerb.VolumeDecline);
-            throw;
-        }
-        await TellAsync(streams, parts, VolumeVerb.VolumeSettle);
+        await new VolumeSwitch(work, new VolumeProposals(proposals, work, caller.Actor))
+            .RunAsync(parts.ConvertAll(part => part.ToIncoming(streams, progress)), stops, stop.Token);
         var others = string.Concat(parts.Skip(1).Select(part => $", and so has {part.Place.Volume}"));
         await progress.EndAsync(
             $"on {parts[0].Place.Node.Hostname} has the files of {Time(parts[0].AtMs)}{others}", new(), "",
             stop.Token);
     }
 
-    private async Task<List<RestorePart>> PlanAsync(
+    private async Task<List<KeptFiles>> PlanAsync(
         RewindVolumeRequest request, Caller caller, CancellationToken cancellation)
     {
         var names = NamesOf(request, caller);
@@ -102,46 +90,13 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         .ToString("u", CultureInfo.InvariantCulture);
 
     // A new volume is made beside its snapshot, where it needs no room. The standby has less to do than the owner.
-    private RestorePart PartOf(RewindVolumeRequest request, string name, KeptSnapshot snapshot, List<Node> holders)
+    private KeptFiles PartOf(RewindVolumeRequest request, string name, KeptSnapshot snapshot, List<Node> holders)
     {
         var (state, target) = (store.State, request.To.Length > 0 ? request.To : name);
         var nearby = holders.MinBy(n => (n.Availability, state.Volumes[name].Copies.Any(c => c.NodeId == n.Id)))!;
         var node = request.Node.Length == 0 && VolumeLookup.Find(state, target) is null ? nearby.Id : request.Node;
         var place = RestorePlace.Of(state, new() { Name = target, Node = node });
         var read = new VolumeCall { Name = name, Snapshot = snapshot.Name };
-        return new RestorePart(read, holders.Find(n => n.Id == place.Node.Id) ?? nearby, place, snapshot.AtMs);
+        return new KeptFiles(read, holders.Find(n => n.Id == place.Node.Id) ?? nearby, place, snapshot.AtMs);
     }
-
-    private static async Task CopyAsync(
-        VolumeStreams streams, RestorePart part, TransferProgress progress, CancellationToken cancellation)
-    {
-        var call = new VolumeCall(part.Read) { Arrival = part.Arrival };
-        var source = call.Snapshot.Length > 0 ? $"snapshot {call.Snapshot}" : $"the replaced files {call.ReplacedId}";
-        await progress.BeginAsync($"reads {source} on {part.Source.Hostname}", cancellation);
-        if (part.Source.Id == part.Place.Node.Id && call.Snapshot.Length > 0)
-            await streams.AskAsync(part.Source, new(call) { Verb = VolumeVerb.VolumeClone }, cancellation);
-        else
-            // The copy gets the name of its arrival, so that the volume can stay in use until the switch.
-            await new NodeToNode(streams, part.Source, part.Place.Node, progress) { Name = part.Arrival }
-                .RunAsync(call, part.Arrival, () => Task.CompletedTask, cancellation);
-    }
-
-    private async Task SwitchAsync(
-        VolumeProposals changes, VolumeStreams streams, List<RestorePart> parts, bool stop,
-        CancellationToken cancellation)
-    {
-        await using var holds = new VolumeHolds(changes, store);
-        foreach (var (volume, node, replaced) in parts.Select(part => part.Place))
-        {
-            if (replaced is not null)
-                await holds.TakeAsync([volume], replaced, "is being restored", stop, cancellation);
-            await streams.AskAsync(
-                node, new() { Name = volume, Verb = VolumeVerb.VolumeMeasure, Unused = true }, cancellation);
-        }
-        await holds.EndAsync([.. parts.Select(part => part.Place.Switch(part.Arrival))]);
-    }
-
-    private static Task<string?[]> TellAsync(VolumeStreams streams, List<RestorePart> parts, VolumeVerb verb) =>
-        Task.WhenAll(parts.Select(part => VolumeTransfers.TryAskAsync(
-            streams, part.Place.Node, new() { Name = part.Place.Volume, Verb = verb, Arrival = part.Arrival })));
 }

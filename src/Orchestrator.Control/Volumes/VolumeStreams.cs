@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Volumes;
@@ -10,6 +11,8 @@ namespace Orchestrator.Control.Volumes;
 /// </summary>
 internal sealed class VolumeStreams(AgentStreams streams)
 {
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(60);
+
     /// <summary>Sends a request with a short answer.</summary>
     /// <exception cref="RpcException">The node refused the request or does not answer.</exception>
     public async Task<VolumeData> AskAsync(Node node, VolumeCall call, CancellationToken cancellation)
@@ -17,6 +20,29 @@ internal sealed class VolumeStreams(AgentStreams streams)
         using var stream = await OpenAsync(node, call, cancellation);
         return await AnswerAsync(node, stream, cancellation);
     }
+
+    /// <returns>The error, or null if the call succeeded.</returns>
+    public async Task<string?> TryAskAsync(Node node, VolumeCall call)
+    {
+        using var limit = new TimeLimit(AnswerTimeout);
+        try
+        {
+            await AskAsync(node, call, limit.Token);
+            return null;
+        }
+        catch (RpcException e)
+        {
+            return e.Status.Detail;
+        }
+        catch (OperationCanceledException)
+        {
+            return $"node {node.Hostname} does not answer within {limit}";
+        }
+    }
+
+    /// <summary>Returns the disk and the free room that new files of the volume would have.</summary>
+    public async Task<VolumePlace> LocateAsync(Node node, string volume, CancellationToken cancellation) =>
+        (await AskAsync(node, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeLocate }, cancellation)).Place;
 
     /// <exception cref="RpcException">The node does not answer.</exception>
     public async Task<AgentStream> OpenAsync(Node node, VolumeCall call, CancellationToken cancellation)

@@ -2,11 +2,11 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
-using Orchestrator.Execution;
 using Orchestrator.Model;
-using Orchestrator.Model.Backups;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
@@ -17,8 +17,6 @@ namespace Orchestrator.Control.Volumes;
 /// </summary>
 internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals, Leader leader)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
-
     public async Task SnapshotAsync(
         SnapshotVolumeRequest request, IServerStreamWriter<VolumeData> responses,
         Caller caller, CancellationToken cancellation)
@@ -52,78 +50,30 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var progress = new TransferProgress(responses);
         if (await new VolumeReturn(store.State, changes, new(work.Streams)).TryAsync(request, progress, stop.Token))
             return;
-        var (volume, copy, from) = VolumeLookup.Copy(store.State, request.Name, request.From);
-        var to = Target(volume, request.To);
-        if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
-            throw Refusals.Precondition(doubt.ToString());
-        var consent = new Consent(request.Accept, request.Asks);
-        await CheckAsync([volume.Name], from, to, consent, responses, stop.Token);
-        var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
-        if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
+        var (volume, _, from) = VolumeLookup.Copy(store.State, request.Name, request.From);
+        var to = Lookup.Node(store.State, request.To);
+        // The move of another volume may have taken this one along.
+        if (from.Id == to.Id)
+        {
+            await progress.EndAsync($"is on {to.Hostname} already", new VolumeSum(), "", stop.Token);
             return;
-        var move = new VolumeMove(volume, copy, from, to);
-        await CopyAsync(move, request.Stop, new JointMove(1), work, changes, progress, stop.Token);
-    }
-
-    /// <summary>Copies a volume to another node, and makes that copy the valid one.</summary>
-    public async Task CopyAsync(
-        VolumeMove move, bool stops, JointMove joint, LeaderWork work, VolumeProposals changes,
-        TransferProgress progress, CancellationToken cancellation)
-    {
-        var (volume, copy, from, to) = move;
-        PathTransfers.Check(store.State, volume.Name, from, to);
-        if (from.Status != NodeStatus.NodeReady)
-            throw Refusals.Precondition(
-                $"volume {volume.Name} cannot be moved, because its node {from.Hostname} is down; wait for the node, "
-                + $"or restore a backup with {RestoreAdvice.For(store.State, volume, copy, to.Hostname)}");
-        await progress.BeginAsync($"copies from {from.Hostname} to {to.Hostname}", cancellation);
-        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
-        var (streams, arrival) = (new VolumeStreams(work.Streams), transfer.NewArrival());
-        // With --stop, replicas may write to the volume while most of it is copied, and are stopped only at the end.
-        // Without --stop, no replica may use the volume during the whole move, so it is blocked now.
-        var hold = stops ? null : await HoldMovedAsync();
-        try
-        {
-            var read = VolumeSnapshots.Read(volume, copy, unused: !stops);
-            read.Passes = stops;
-            var nodes = new NodeToNode(streams, from, to, progress)
-            {
-                Replaces = PathTransfers.Replaces(store.State, volume.Name, to),
-            };
-            var sum = await DeclinedOnFailureAsync(work, to, volume.Name, arrival, async () =>
-            {
-                var copied = await nodes.RunAsync(read, arrival, StopWritersAsync, cancellation);
-                await hold!.MoveAsync(to.Id, arrival);
-                return copied;
-            });
-            await FinishArrivalAsync(streams, to, volume.Name, arrival);
-            var left = await RemoveOldAsync(streams, changes, volume.Name, from);
-            await progress.EndAsync($"is on {to.Hostname}", sum, WithWarnings(left, volume.Name, to), cancellation);
         }
-        finally
-        {
-            if (hold is not null)
-                await hold.DisposeAsync();
-        }
-
-        Task<VolumeHold> HoldMovedAsync(
-            ) => HoldAsync(changes, volume.Name, from, $"is being moved to {to.Hostname}", stops, cancellation);
-
-        async Task StopWritersAsync()
-        {
-            await joint.AwaitCopiesAsync(cancellation);
-            var limit = VolumeHold.LongestWait(store.State, volume.Name, from.Id).TotalSeconds;
-            await progress.BeginAsync(
-                FormattableString.Invariant($"waits until nothing uses it on {from.Hostname}, at most {limit:0} s"),
-                cancellation);
-            hold = await HoldMovedAsync();
-            if (VolumeLookup.Copy(store.State, volume.Name, from.Id).Copy.Arrival != copy.Arrival)
-                throw Refusals.Precondition(
-                    $"volume {volume.Name} was not moved, because somebody restored a backup of it at the same time; "
-                    + "try again");
-            await joint.AwaitHoldsAsync(cancellation);
-            await progress.BeginAsync("copies the last changes", cancellation);
-        }
+        var moves = VolumeDeparture.Together(store.State, from, volume.Name)
+            .ConvertAll(name => VolumeMove.Plan(store.State, name, from, to));
+        foreach (var other in moves.Skip(1).Select(move => move.Volume))
+            if (DataPaths.IsPath(other.Name))
+                caller.Need(Right.Own, "");
+            else
+                caller.Need(Right.Operate, other.Stack);
+        var names = moves.ConvertAll(move => move.Volume.Name);
+        await CheckAsync(names, from, to, new Consent(request.Accept, request.Asks), responses, stop.Token);
+        var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
+        if (moves[0].Copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
+            return;
+        var moved = await new VolumeMover(work, changes)
+            .RunAsync(moves.ConvertAll(move => (move, progress)), request.Stop, stop.Token);
+        var warning = string.Join("; ", moved.Select(each => each.Warning).Except([""]));
+        await progress.EndAsync(RestorePlace.Describe(to, names), moved[0].Sum, warning, stop.Token);
     }
 
     public async Task RestoreAsync(
@@ -151,18 +101,18 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         }
         if (start.OnlyChecks)
         {
-            var restore = new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress);
-            var found = await (start.OnlyLocates
-                ? restore.LocateAsync(place, cancellation) : restore.CheckAsync(place, cancellation));
+            var streams = new VolumeStreams(work.Streams);
+            var found = await (start.OnlyLocates ? streams.LocateAsync(place.Node, place.Volume, cancellation)
+                : CheckPlaceAsync(streams, place, cancellation));
             await responses.WriteAsync(new VolumeProgress { Place = found }, cancellation);
             return;
         }
         var sum = await RestoreAsync([new RestoredTar(place, tar)], start.Stop, progress, caller, cancellation);
-        var warning = WithWarnings("", place.Volume, place.Node);
+        var warning = string.Join("; ", MoveWarnings.Of(store.State, place.Volume, place.Node).Distinct());
         await progress.EndAsync($"is on {place.Node.Hostname}", sum, warning, cancellation);
     }
 
-    /// <inheritdoc cref="VolumeRestore.RunAsync"/>
+    /// <returns>The sum of the first archive.</returns>
     public async Task<VolumeSum> RestoreAsync(
         IReadOnlyList<RestoredTar> tars, bool stops, TransferProgress progress, Caller caller,
         CancellationToken cancellation)
@@ -171,8 +121,19 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         foreach (var (volume, node, replaced) in tars.Select(tar => tar.Place))
             PathTransfers.Check(store.State, volume, replaced, node);
-        var restore = new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress);
-        return (await restore.RunAsync(tars, stops, stop.Token))[0];
+        var all = tars.Select(tar => new TarUpload(work, tar, progress).ToIncoming()).ToList();
+        var changes = new VolumeProposals(proposals, work, caller.Actor);
+        return (await new VolumeSwitch(work, changes).RunAsync(all, stops, stop.Token))[0];
+    }
+
+    /// <summary>Fails if the node would refuse a restore.</summary>
+    private async Task<VolumePlace> CheckPlaceAsync(
+        VolumeStreams streams, RestorePlace place, CancellationToken cancellation)
+    {
+        PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
+        var call = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeCheck };
+        call.Replaces = PathTransfers.Replaces(store.State, place.Volume, place.Node);
+        return (await streams.AskAsync(place.Node, call, cancellation)).Place;
     }
 
     /// <summary>Weighs the findings of a move, and sends its warnings.</summary>
@@ -195,80 +156,4 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var move = new ReleaseVolume { Name = volume, NodeId = from.Id, MovedTo = to.Id, Arrival = "trial" };
         return [new Operation { HoldVolume = hold }, new Operation { ReleaseVolume = move }];
     }
-
-    private Task<VolumeHold> HoldAsync(
-        VolumeProposals changes, string volume, Node node, string reason, bool stop, CancellationToken cancellation) =>
-        VolumeHold.TakeAsync(changes, store, volume, node, reason, stop, cancellation);
-
-    public Node Target(Volume volume, string name)
-    {
-        var to = Lookup.Node(store.State, name);
-        if (volume.Copies.Any(c => c.NodeId == to.Id && !c.LeftBehind))
-            throw Refusals.Precondition($"volume {volume.Name} is on {to.Hostname} already");
-        return to.Status == NodeStatus.NodeReady && to.Availability == Availability.Active ? to
-            : throw Refusals.Precondition(
-                $"node {to.Hostname} is {(to.Status == NodeStatus.NodeReady ? "drained" : "down")}: "
-                + "no replica could run there with the volume");
-    }
-
-    // If the transfer fails, removes the data that the new node has received, because it takes space. If this server is
-    // no longer the leader, the data stays. A later leader may have completed the move, and the data would then be the
-    // volume itself.
-    public static async Task<VolumeSum> DeclinedOnFailureAsync(
-        LeaderWork work, Node node, string volume, string arrival, Func<Task<VolumeSum>> transfer)
-    {
-        try
-        {
-            return await transfer();
-        }
-        catch when (!work.Lost.IsCancellationRequested)
-        {
-            await TryAskAsync(new VolumeStreams(work.Streams), node, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeDecline, Arrival = arrival });
-            throw;
-        }
-    }
-
-    // Tells the node to use the received copy as the volume's data now. If this fails, the node does so itself when the
-    // first replica starts.
-    public static Task<string?> FinishArrivalAsync(VolumeStreams streams, Node node, string volume, string arrival) =>
-        TryAskAsync(streams, node, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeSettle, Arrival = arrival });
-
-    /// <returns>The reason why the old files still exist, or an empty text if they were removed.</returns>
-    private async Task<string> RemoveOldAsync(
-        VolumeStreams streams, VolumeProposals changes, string volume, Node from)
-    {
-        if (DataPaths.IsPath(volume))
-            return $"the old files stay in {volume} on {from.Hostname}, where no replica gets them; delete them, and "
-                + $"run `orc volume rm --node {from.Hostname} {volume}`";
-        var removal = new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeRemove, KeepsFiles = true };
-        if ((DataRules.WhyNotDelete(store.State, store.State.Volumes[volume], from.Id)?.Problem
-            ?? await TryAskAsync(streams, from, removal)) is { } problem)
-            return $"the old files are still on {from.Hostname} ({problem}); remove them with `orc volume rm --node "
-                + $"{from.Hostname} {volume}`";
-        await changes.ProposeAsync(
-            new Operation { ForgetVolume = new ForgetVolume { Name = volume, NodeId = from.Id } });
-        return "";
-    }
-
-    /// <returns>The error, or null if the call succeeded.</returns>
-    public static async Task<string?> TryAskAsync(VolumeStreams streams, Node node, VolumeCall call)
-    {
-        using var limit = new TimeLimit(s_patience);
-        try
-        {
-            await streams.AskAsync(node, call, limit.Token);
-            return null;
-        }
-        catch (RpcException e)
-        {
-            return e.Status.Detail;
-        }
-        catch (OperationCanceledException)
-        {
-            return $"node {node.Hostname} does not answer within {limit}";
-        }
-    }
-
-    private string WithWarnings(string left, string volume, Node target) =>
-        string.Join("; ", MoveWarnings.Of(store.State, volume, target).Append(left).Except([""]));
 }

@@ -13,6 +13,25 @@ public sealed record VolumeDeparture(IReadOnlyList<string> Volumes, IReadOnlyLis
     public static List<VolumeDeparture> From(ClusterState state, Node node, IReadOnlySet<string> avoided)
     {
         var targets = state.Nodes.Values.Where(other => other.Id != node.Id && !avoided.Contains(other.Id)).ToList();
+        return FindGroups(state, node).ConvertAll(group => new VolumeDeparture(
+            [.. group.Select(use => use.Volume).Distinct()], [.. group.Select(use => use.Service.Id).Distinct()],
+            ChooseNode(state, node, targets, [.. group.Select(use => (use.Service, use.Slot)).Distinct()])));
+    }
+
+    /// <summary>Returns the volume, followed by those that its replicas need on the same node.</summary>
+    public static List<string> Together(ClusterState state, Node node, string volume) =>
+    [
+        .. FindGroups(state, node).Where(group => group.Exists(use => use.Volume == volume))
+            .SelectMany(group => group, (_, use) => use.Volume).Prepend(volume).Distinct(),
+    ];
+
+    /// <summary>Returns the reason why the volumes cannot leave the node, or null if they can.</summary>
+    public string? FindObstacle(Node from) => To is not null ? null
+        : $"volume {Volumes[0]} cannot leave {from.Hostname}, because no other node can run "
+            + $"{string.Join(" and ", ServiceIds)}; make room, or drain the node without --move-volumes";
+
+    private static List<List<(string Volume, Service Service, int Slot)>> FindGroups(ClusterState state, Node node)
+    {
         var groups = new List<List<(string Volume, Service Service, int Slot)>>();
         foreach (var use in FindUses(state, node))
         {
@@ -21,15 +40,8 @@ public sealed record VolumeDeparture(IReadOnlyList<string> Volumes, IReadOnlyLis
             groups.RemoveAll(joined.Contains);
             groups.Add([.. joined.SelectMany(group => group), use]);
         }
-        return groups.ConvertAll(group => new VolumeDeparture(
-            [.. group.Select(use => use.Volume).Distinct()], [.. group.Select(use => use.Service.Id).Distinct()],
-            ChooseNode(state, node, targets, [.. group.Select(use => (use.Service, use.Slot)).Distinct()])));
+        return groups;
     }
-
-    /// <summary>Returns the reason why the volumes cannot leave the node, or null if they can.</summary>
-    public string? FindObstacle(Node from) => To is not null ? null
-        : $"volume {Volumes[0]} cannot leave {from.Hostname}, because no other node can run "
-            + $"{string.Join(" and ", ServiceIds)}; make room, or drain the node without --move-volumes";
 
     private static IEnumerable<(string Volume, Service Service, int Slot)> FindUses(ClusterState state, Node node) =>
         from volume in state.Volumes.Values
@@ -51,7 +63,7 @@ public sealed record VolumeDeparture(IReadOnlyList<string> Volumes, IReadOnlyLis
             .FirstOrDefault(node => Fits(new Scheduler(state), slots, node));
     }
 
-    // An interrupted move may have taken one volume of a slot to another node already, and the rest must follow it.
+    // A restore may have brought one volume of a slot to another node, and the rest must follow it.
     private static bool HasOtherData(ClusterState state, (Service Service, int Slot) user, Node from, Node to) =>
         VolumeNames.Tying(user.Service.Stack, user.Service.Spec, user.Slot)
             .Select(name => state.Volumes.GetValueOrDefault(name)?.Of(user.Service.Id, user.Slot))

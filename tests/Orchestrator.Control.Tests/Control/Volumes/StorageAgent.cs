@@ -93,6 +93,12 @@ internal sealed class StorageAgent : IAsyncDisposable
             await stream.RequestStream.WriteAsync(new StreamChunk { Volume = new VolumeData { Stage = stage } });
             await stream.ResponseStream.MoveNext();
         }
+        if (call is { Verb: VolumeVerb.VolumeRead, Passes: true })
+        {
+            foreach (var data in new[] { new VolumeData { SizeBytes = 3 }, new VolumeData { Ready = true } })
+                await stream.RequestStream.WriteAsync(new StreamChunk { Volume = data });
+            await stream.ResponseStream.MoveNext();
+        }
         var isReceiving = call is { Verb: VolumeVerb.VolumeWrite, FromArrival: "" };
         while (isReceiving && await stream.ResponseStream.MoveNext())
             isReceiving = stream.ResponseStream.Current.Volume is not { End: true };
