@@ -9,7 +9,7 @@ bin=${ORC_BIN:-$root/out/bin}
 verb=$1 version=$2 dir=$3
 archive=$root/integration/stored/$version.tar.gz
 kept_comment='Only the kept text has this comment.'
-unshared_files='replicas of queue/files lack or share'
+unshared_files='replicas of queue/files'
 empty_secret='secret blank of stack safe is empty'
 # shellcheck source=integration/stored-lab.sh
 . "$root/integration/stored-lab.sh"

@@ -20,10 +20,11 @@ public static class DatabaseFiles
     internal static IEnumerable<MountedData> FindWritten(
         ServiceSpec spec, List<MountedData> own, List<MountedData> second)
     {
-        bool IsData(MountedData mount) => IsDatabase(mount) && DatabasePaths.IsDataDirectory(spec, mount.Target);
+        bool IsData(MountedData mount) => IsDatabase(spec, mount) && DatabasePaths.IsDataDirectory(spec, mount.Target);
         bool HasOwn(List<MountedData> one, List<MountedData> other) =>
             one.Exists(mount => IsData(mount) && !other.Exists(mount.HasFilesOf));
-        return HasOwn(own, second) && HasOwn(second, own) ? own.Where(IsData) : own.Where(IsDatabase);
+        return HasOwn(own, second) && HasOwn(second, own) ? own.Where(IsData)
+            : own.Where(mount => IsDatabase(spec, mount));
     }
 
     /// <summary>Returns whether a spec would run the server of another stack's service on this data, too.</summary>
@@ -34,7 +35,7 @@ public static class DatabaseFiles
 
     public static bool MayBeServer(ServiceSpec spec) => spec is { VolumeOverlap: false, Job: null }
         && (spec.Mode == ServiceMode.Global || spec.MaxReplicas() > 0)
-        && spec.Container.Mounts.Any(mount => DatabasePaths.Contains(mount.Target));
+        && spec.Container.Mounts.Any(mount => DatabasePaths.Contains(spec, mount.Target));
 
     private static bool AreOneServer(ServiceSpec one, ServiceSpec other) => MayBeServer(one) && MayBeServer(other)
         && ServiceChange.HaveOneProgram(one, other) && ProgramOf(one) == ProgramOf(other);
@@ -43,5 +44,6 @@ public static class DatabaseFiles
         spec.Container.Entrypoint.Concat(spec.Container.Command).FirstOrDefault() is [not '-', ..] word
         && word is not ("postgres" or "mysqld" or "mariadbd" or "mongod") ? word : null;
 
-    internal static bool IsDatabase(MountedData mount) => mount.IsWritable && DatabasePaths.Contains(mount.Target);
+    internal static bool IsDatabase(ServiceSpec spec, MountedData mount) =>
+        mount.IsWritable && DatabasePaths.Contains(spec, mount.Target);
 }

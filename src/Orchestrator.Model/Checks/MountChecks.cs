@@ -93,8 +93,9 @@ internal sealed class MountChecks(StackChange stack, ILookup<string, WrittenData
     }
 
     // The code of a release, or files that an image has brought, are no data. A database always counts as data.
-    private bool IsOnlyRead(WrittenData data) =>
-        facts.IsUnchanged(data.Volume.Name, data.Copy) && !DatabaseFiles.IsDatabase(data.Mount);
+    private bool IsOnlyRead(WrittenData data) => facts.IsUnchanged(data.Volume.Name, data.Copy)
+        && !(stack.State.Services.GetValueOrDefault(data.User.ServiceId) is { } writer
+            ? DatabaseFiles.IsDatabase(writer.Spec, data.Mount) : DatabasePaths.Contains(data.Mount.Target));
 
     private IEnumerable<ChangeFinding> OfInnerMounts(ServiceChange service) =>
         from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []

@@ -4,7 +4,7 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Words the open questions on files that replicas may share, split or leave behind.</summary>
+/// <summary>Words the open questions on files that replicas may leave behind.</summary>
 internal static class MountQuestions
 {
     private const long WeekMs = 7 * 24 * 60 * 60 * 1000;
@@ -12,42 +12,12 @@ internal static class MountQuestions
     /// <summary>Returns null if the question is of another kind, or is no longer true.</summary>
     public static Finding? Find(ClusterState state, Service? service, OpenQuestion question, long nowMs)
     {
-        if (service is null)
-            return null;
-        if (question.Kind == FindingKind.SplitData.Name)
-            return OfSplitData(state, service, question.Subject);
-        if (question.Kind == FindingKind.DatabaseOverlap.Name)
-            return OfOverlap(service);
-        if (question.Kind != FindingKind.UntiedData.Name)
+        if (service is null || question.Kind != FindingKind.UntiedData.Name)
             return null;
         var isRecent = nowMs - question.AtMs < WeekMs;
         return question.NodeId.Length == 0 ? OfUntied(service, question.Subject, isRecent)
             : isRecent ? OfReturn(state, service, question) : null;
     }
-
-    private static Finding? OfSplitData(ClusterState state, Service service, string volume)
-    {
-        if (!ReplicaChecks.FindCommon(service.Stack, service.Spec).Any(data => data.Volume == volume)
-            || (service.Spec.VolumeOverlap && !IsSplit(state, service, volume)))
-            return null;
-        return new Finding
-        {
-            Problem = $"the replicas of {service.Id} {(service.Spec.VolumeOverlap ? "lack" : "lack or share")} the "
-                + $"files that one of them has written in {MountedData.Describe(volume)}",
-            Remedy = $"return to one replica, or {ReplicaChecks.FileServer}",
-        };
-    }
-
-    private static bool IsSplit(ClusterState state, Service service, string volume) =>
-        state.Volumes.GetValueOrDefault(volume)?.Copies.Count(copy => copy.IsOnlyHere()
-            && copy.Users.Any(user => user.ServiceId == service.Id && UseRecords.IsAsked(service, user))) > 1;
-
-    private static Finding? OfOverlap(Service service) =>
-        ReplicaChecks.FindOverlapped(service.Stack, service.Spec) is not { } data ? null : new Finding
-        {
-            Problem = $"two replicas of {service.Id} may write to {data.Describe()}, which destroys a database",
-            Remedy = "remove x-orc-volume-overlap from the service",
-        };
 
     // No later command says that the key was meant, so only the question of a database stays.
     private static Finding? OfUntied(Service service, string volume, bool isRecent)

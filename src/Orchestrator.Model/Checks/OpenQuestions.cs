@@ -24,7 +24,8 @@ public static class OpenQuestions
         select new Operation { NoteQuestions = note };
 
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
-        OfRecords(state, nowMs).Concat(ReadPathChecks.FindOpen(state)).Concat(MemberChecks.FindSharedNodes(state));
+        OfRecords(state, nowMs).Concat(ReadPathChecks.FindOpen(state)).Concat(MemberChecks.FindSharedNodes(state))
+            .Concat(ReplicaChecks.FindSplit(state));
 
     private static IEnumerable<Finding> OfRecords(ClusterState state, long nowMs) =>
         from stack in state.Stacks.Values

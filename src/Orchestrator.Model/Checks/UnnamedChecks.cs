@@ -66,7 +66,7 @@ internal sealed class UnnamedChecks(ClusterState before, ClusterState after, Cha
     // The files stay on their node, and many images have such a volume only for a cache.
     private static FindingKind KindOf(Service next, WrittenData data) =>
         MountedData.Of(next.Stack, next.Spec, data.Slot)
-            .Exists(mount => mount.Volume == data.Volume.Name && DatabaseFiles.IsDatabase(mount))
+            .Exists(mount => mount.Volume == data.Volume.Name && DatabaseFiles.IsDatabase(next.Spec, mount))
             ? FindingKind.OtherData : FindingKind.AnonymousVolume;
 
     private Node? FindMeeting(Service old, Service next, WrittenData data) =>

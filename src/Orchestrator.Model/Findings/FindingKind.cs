@@ -109,18 +109,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "unused-backup", RiskKind.OtherData,
         "A volume begins empty, although the cluster has a backup of a removed volume of that name.");
 
-    public static readonly FindingKind SplitData = Question(
-        "split-data", RiskKind.SecondWriter,
-        "The only writer of some files gets further replicas, which either miss these files or share them.");
-
     public static readonly FindingKind UntiedData = Question(
         "untied-data", RiskKind.OtherData,
         "`x-orc-shared` or `x-orc-ephemeral` lets a service start away from its files, or its removal leads back to "
         + "older ones.");
-
-    public static readonly FindingKind DatabaseOverlap = Question(
-        "database-overlap", RiskKind.SecondWriter,
-        "`x-orc-volume-overlap` lets two servers of a database write to the same files.");
 
     public static readonly FindingKind InactiveProfile = Question(
         "inactive-profile", RiskKind.OtherProject, "An apply removes a service only because its profile is not named.");
@@ -198,6 +190,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind DeviceOverFiles = Refusal(
         "device-over-files", "A volume with files gets `driver_opts`.");
+
+    public static readonly FindingKind SplitData = Refusal(
+        "split-data", "Replicas mount one volume or path, but `max_replicas_per_node` keeps them apart.");
 
     public static readonly FindingKind LostPlatform = Refusal(
         "lost-platform", "The new image of a global service cannot run on one of its nodes.");

@@ -7,8 +7,8 @@ namespace Orchestrator.Model.Placement;
 
 /// <summary>Decides on which nodes replicas may run because of their volumes. A slot is the numbered place of a
 /// replica, such as db.1. Its replica must run on the node that has the slot's data, and waits if that node is not
-/// available. A slot without data gets a copy of the volume that no other slot of its service uses. If there is no such
-/// copy, it begins with an empty volume.</summary>
+/// available. A slot without data joins the other slots of its service, or takes a copy that they do not use. If
+/// there is no such copy, it begins with an empty volume.</summary>
 internal sealed class VolumePlaces(ClusterState state)
 {
     private readonly Dictionary<string, Volume> _made = new(StringComparer.Ordinal);
@@ -227,8 +227,12 @@ internal sealed class VolumePlaces(ClusterState state)
         if (spec.HasStandby() && !DataPaths.IsPath(volume) && Current(volume) is [_, ..] common)
             return common.FindAll(c => c.Users.Count > 0) is [_, ..] used ? used : common;
         // Services that constraints keep on different nodes often use the same path, and mean a directory each.
-        var free = Current(volume)
-            .FindAll(c => !c.IsOf(service.Id) && (!DataPaths.IsPath(volume) || Allows(service, c)));
+        var reached = Current(volume).FindAll(c => !DataPaths.IsPath(volume) || Allows(service, c));
+        var free = reached.FindAll(c => !c.IsOf(service.Id));
+        // Files that are split already keep a slot each, as after a rename of the service or a move from Swarm.
+        if (free.Count < reached.Count && CommonVolumes.Joins(spec, volume)
+            && !free.Exists(c => c is { Filled: true, Users.Count: 0 } || c.Users.Any(u => u.OfSlot && u.Slot == slot)))
+            free = reached.FindAll(c => c.IsOf(service.Id));
         if (free.Count == 0 || IsShared(volume))
             return null;
         return free.FindAll(c => Allows(service, c)) is [_, ..] allowed

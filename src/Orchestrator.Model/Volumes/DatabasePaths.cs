@@ -1,4 +1,5 @@
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Volumes;
 
@@ -17,6 +18,13 @@ internal static class DatabasePaths
     public static bool Contains(string target) =>
         Directories.Any(top => DataPaths.IsWithin(DataPaths.Normalize(target), top));
 
+    /// <summary>Returns whether a mount is at a usual path, or is the innermost one around <c>PGDATA</c>.</summary>
+    public static bool Contains(ServiceSpec spec, string target) => Contains(target)
+        || (spec.Container.Environment.GetValueOrDefault("PGDATA") is ['/', ..] data && !TextTemplate.IsTemplate(data)
+            && DataPaths.Normalize(target) == spec.Container.Mounts.Select(mount => mount.Target)
+                .Concat(spec.Container.UnnamedVolumes).Select(DataPaths.Normalize)
+                .Where(each => DataPaths.IsWithin(DataPaths.Normalize(data), each)).MaxBy(each => each.Length));
+
     /// <summary>Returns whether a mount has the server's own files, and not an archive or a backup beside them.
     /// </summary>
     public static bool IsDataDirectory(ServiceSpec spec, string target) => Directories.Contains(target)
@@ -26,5 +34,5 @@ internal static class DatabasePaths
 
     /// <summary>Such a service gets no advice that would untie its files, or give them a second writer.</summary>
     public static bool AreWrittenBy(ServiceSpec spec) => spec.Container.Mounts.Where(mount => !mount.ReadOnly)
-        .Select(mount => mount.Target).Concat(spec.Container.UnnamedVolumes).Any(Contains);
+        .Select(mount => mount.Target).Concat(spec.Container.UnnamedVolumes).Any(target => Contains(spec, target));
 }

@@ -38,9 +38,9 @@ internal static class Oracle
             .SelectMany(user => state.ReplicasOf(user.ServiceId).Slot(user.Slot).All)
             .Where(replica => replica.IsLive() && !replica.IsPlaced()).DistinctBy(r => (r.ServiceId, r.Slot));
 
-    /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
-    /// that the service does not use yet. A copy that another service still has comes first, and then one of a
-    /// slot with the same number.</summary>
+    /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else beside the
+    /// service's other slots, unless files wait for it. Of the other copies, one that another service still has comes
+    /// first, and then one of a slot with the same number.</summary>
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)
     {
         var path = spec.Container.Mounts.FirstOrDefault(m => m.Type == MountType.Bind)?.Source;
@@ -53,14 +53,16 @@ internal static class Oracle
         // a replicated service.
         var kept = used.FindAll(c => c.Users.Any(u => u.ServiceId == service.Id && u.Slot == slot && u.OfSlot));
         var own = kept.Count > 0 ? kept : used;
-        var free = volume.Copies.Where(c => c.Users.All(u => u.ServiceId != service.Id)).ToList();
-        free.RemoveAll(
-            c => path is not null && state.Nodes.TryGetValue(c.NodeId, out var at) && !Allows(service.Spec, at));
+        var reached = volume.Copies.Where(
+            c => path is null || !state.Nodes.TryGetValue(c.NodeId, out var at) || Allows(service.Spec, at)).ToList();
+        var free = reached.FindAll(c => c.Users.All(u => u.ServiceId != service.Id));
         var inUse = free.FindAll(c => c.Users.Any(u =>
             state.Services.GetValueOrDefault(u.ServiceId) is { Removing: false } other
             && (!u.OfSlot || other.Spec.Mode == ServiceMode.Global || u.Slot <= Math.Max(1, other.Spec.Replicas))));
         var ofSlot = free.FindAll(c => c.Users.Any(u => u.OfSlot && u.Slot == slot));
-        var wanted = new[] { own, inUse, ofSlot }.FirstOrDefault(copies => copies.Count > 0) ?? free;
+        var isApart = spec.StableIdentity || ofSlot.Count > 0 || free.Exists(c => c.Filled && c.Users.Count == 0);
+        var beside = reached.FindAll(c => !isApart && !free.Contains(c));
+        var wanted = new[] { own, beside, inUse, ofSlot }.FirstOrDefault(copies => copies.Count > 0) ?? free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 

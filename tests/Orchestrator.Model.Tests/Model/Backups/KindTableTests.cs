@@ -7,18 +7,18 @@ using Xunit;
 namespace Orchestrator.Tests.Model.Backups;
 
 /// <summary>The kinds of data against the events that can part a replica from its files.</summary>
-/// <remarks>Data of one node "waits", "follows", "asks" or is "restored". Any other kind leaves its replica "free",
-/// because all nodes have its files, or its author has called them dispensable.</remarks>
+/// <remarks>With data of one node, a replica "waits", "joins", "follows" or is "restored". Others are "free",
+/// because all nodes have their files, or their author has called them dispensable.</remarks>
 public sealed class KindTableTests
 {
-    private const string OfOneNode = "drain waits, loss waits, scale asks, reader follows, recovery restored";
+    private const string OfOneNode = "drain waits, loss waits, scale joins, reader follows, recovery restored";
     private const string OfAnyNode = "drain free, loss free, scale free, reader free, recovery free";
 
     [Theory]
     [InlineData("volume", OfOneNode), InlineData("external", OfOneNode), InlineData("path", OfOneNode)]
     [InlineData("bound", OfOneNode), InlineData("shared", OfAnyNode), InlineData("nfs", OfAnyNode)]
     [InlineData("ephemeral", OfAnyNode)]
-    public void Each_event_keeps_the_files_or_waits_or_asks(string kind, string row)
+    public void Each_event_keeps_a_replica_with_its_files(string kind, string row)
     {
         var mount = KindsOfData.MountOf(kind);
 
@@ -56,9 +56,12 @@ public sealed class KindTableTests
         return Outcome(shop, node);
     }
 
-    private static string AtScale(MountSpec mount) =>
-        Start(mount).Shop.Find(Specs.Scale("shop/db", 2)).Any(each => each.Kind == FindingKind.SplitData)
-            ? "asks" : "free";
+    private static string AtScale(MountSpec mount)
+    {
+        var (shop, node) = Start(mount);
+        shop.Do(Specs.Scale("shop/db", 2));
+        return shop.Cluster.Live("db").TrueForAll(replica => replica.NodeId == node) ? "joins" : "free";
+    }
 
     private static string OfReader(MountSpec mount)
     {

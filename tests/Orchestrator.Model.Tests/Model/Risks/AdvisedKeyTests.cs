@@ -115,66 +115,15 @@ public sealed class AdvisedKeyTests
         Assert.StartsWith("shop/db has returned to its earlier files", Assert.Single(_shop.Questions).Problem);
     }
 
-    [Fact]
-    public void Overlapping_replicas_on_another_node_are_a_question_while_they_are_there()
-    {
-        _shop.Apply(Overlapping(Uploads));
-
-        Assert.Equal(FindingKind.SplitData, Assert.Single(_shop.DoAsScript(Specs.Scale("shop/db", 3))).Kind);
-        Assert.StartsWith("the replicas of shop/db lack the files", Assert.Single(_shop.Questions).Problem);
-        _shop.Do(Specs.Scale("shop/db", 1));
-        Assert.Empty(_shop.Questions);
-    }
-
-    [Fact]
-    public void The_key_for_overlap_does_not_answer_the_question_of_split_files()
-    {
-        _shop.Apply(Bound(Uploads));
-        _shop.DoAsScript(Specs.Scale("shop/db", 2));
-
-        var findings = _shop.DoAsScript(_shop.Put("shop", Overlapping(Uploads).With(db => db.Replicas = 2)));
-
-        Assert.Equal(FindingKind.SplitData, Assert.Single(findings).Kind);
-        Assert.Single(_shop.Questions);
-    }
-
-    [Fact]
-    public void The_advice_of_a_scale_keeps_all_replicas_beside_their_files()
-    {
-        _shop.Apply(Bound(Uploads));
-        var (home, advised) = (Home, Overlapping(Uploads).With(KeepOnHome).With(db => db.Replicas = 3));
-
-        Assert.EndsWith(
-            $"add x-orc-volume-overlap and the constraint node.hostname == {home}",
-            Assert.Single(_shop.Examine(Specs.Scale("shop/db", 3))).Remedy);
-        Assert.Empty(_shop.Apply(advised));
-        Assert.Equal([home, home, home], _shop.Cluster.Live("db").Select(replica => replica.NodeId));
-    }
-
-    [Fact]
-    public void Overlap_for_a_database_is_a_question_until_the_key_is_gone()
-    {
-        _shop.Apply(Bound(Postgres));
-
-        var finding = Assert.Single(_shop.DoAsScript(_shop.Put("shop", Overlapping(Postgres))));
-
-        Assert.Equal(FindingKind.DatabaseOverlap, finding.Kind);
-        Assert.Single(_shop.Questions);
-        _shop.Apply(Bound(Postgres));
-        Assert.Empty(_shop.Questions);
-    }
-
     [Theory, InlineData(Postgres, false), InlineData(Uploads, true)]
     public void No_message_advises_such_a_key_for_a_database(string target, bool isAdvised)
     {
         var startsFirst = Bound(target).With(db => db.Update = new RolloutPolicy { Order = RolloutOrder.StartFirst });
         _shop.Apply(Bound(target));
-        var atScale = Assert.Single(_shop.Examine(Specs.Scale("shop/db", 2))).Remedy;
         var atUpdate = Assert.Single(OverlapWarnings.Resolve(Specs.Stack("shop", startsFirst)));
         _shop.Do(DrainOfHome());
         var atDrain = _shop.Cluster.Live("db").Single().Message;
 
-        Assert.Equal(isAdvised, atScale.Contains("x-orc-volume-overlap", StringComparison.Ordinal));
         Assert.Equal(isAdvised, atUpdate.Contains("x-orc-volume-overlap", StringComparison.Ordinal));
         Assert.Equal(isAdvised, atDrain.Contains("x-orc-shared", StringComparison.Ordinal));
     }
@@ -191,8 +140,6 @@ public sealed class AdvisedKeyTests
 
     private static ServiceSpec Ephemeral(string target) =>
         Named(target).With(db => db.Container.Mounts[0].Ephemeral = true);
-
-    private static ServiceSpec Overlapping(string target) => Bound(target).With(db => db.VolumeOverlap = true);
 
     private void KeepOnHome(ServiceSpec spec) => spec.Constraints.Add($"node.hostname=={Home}");
 

@@ -97,22 +97,6 @@ public sealed class WriterRiskTests
         Assert.Equal(risks, findings.Count(finding => finding.Weight == FindingWeight.Risk));
     }
 
-    [Theory, InlineData(false, 1), InlineData(true, 0)]
-    public void A_second_writer_of_other_files_is_a_question_until_the_file_answers_it(bool isEmpty, int questions)
-    {
-        _shop.Apply(Db(Volume("uploads")));
-        _shop.Facts = new ChangeFacts { Survey = (_, _) => new DataSurvey { IsEmpty = isEmpty } };
-
-        var findings = _shop.DoAsScript(Specs.Scale("shop/db", 2));
-        Assert.Equal((questions, questions), (findings.Count, _shop.Questions.Count));
-
-        _shop.Apply(new ServiceSpec(Db(Volume("uploads"))) { Replicas = 2, VolumeOverlap = true });
-        Assert.Equal(questions, _shop.Questions.Count);
-
-        _shop.Apply(new ServiceSpec(Db(Volume("uploads"))) { VolumeOverlap = true });
-        Assert.Empty(_shop.Questions);
-    }
-
     [Theory, InlineData("postgres", 1), InlineData("--max_connections=9", 1), InlineData("pg_basebackup", 0)]
     public void A_second_service_with_the_same_database_server_is_a_risk(string command, int risks)
     {

@@ -58,9 +58,11 @@ public sealed class DataRulesTests
     public void The_loss_of_another_slot_does_not_keep_old_files()
     {
         _cluster.Move("b");
+        _cluster.Do(new Operation { PutVolume = new PutVolume { Name = Data, NodeId = "c" } });
         _cluster.Do(Specs.Scale("shop/db", 2));
         _cluster.Settle();
-        _cluster.PowerOff(_cluster.Holders().Single(node => node != "b"));
+        Assert.Equal(["b", "c"], _cluster.Live("db").Select(replica => replica.NodeId).Order());
+        _cluster.PowerOff("c");
 
         Assert.Null(_cluster.WhyNotDelete("a"));
     }

@@ -30,14 +30,11 @@ public sealed class IdentityLevelTests
     }
 
     [Theory]
-    [InlineData(FormatLevel.Third, ServiceMode.Replicated)]
-    [InlineData(FormatLevel.Third, ServiceMode.Global)]
-    [InlineData(FormatLevel.Fourth, ServiceMode.Replicated)]
-    [InlineData(FormatLevel.Fourth, ServiceMode.Global)]
-    public void Copies_that_were_made_at_one_moment_are_no_rivals(int level, ServiceMode mode)
+    [InlineData(FormatLevel.Third), InlineData(FormatLevel.Fourth)]
+    public void Copies_that_were_made_at_one_moment_are_no_rivals(int level)
     {
         var cluster = Start(Specs.Service("db", 0), level);
-        cluster.Apply(Specs.Service("many", mode == ServiceMode.Global ? 0 : 4).Mount("data").With(s => s.Mode = mode));
+        cluster.Apply(Specs.Service("many", 0).Mount("data").With(s => s.Mode = ServiceMode.Global));
 
         cluster.Do(s_raise);
 

@@ -98,9 +98,9 @@ public sealed class VolumePlacementTests
     }
 
     [Fact]
-    public void Replicas_of_one_service_have_a_volume_each_and_keep_it_when_scaled_down_and_up()
+    public void Stable_replicas_have_a_volume_each_and_keep_it_when_scaled_down_and_up()
     {
-        Apply(Specs.Service("db", 3).Mount("data"));
+        Apply(Specs.Service("db", 3).Mount("data").With(db => db.StableIdentity = true));
         var homes = Running("shop/db");
         Assert.Equal(3, homes.Distinct().Count());
         foreach (var replicas in new[] { 0, 3 })
