@@ -94,10 +94,7 @@ internal sealed class SetupCommands
         request.Restore = await _restore.ReadAsync(session, parse, cancellation);
         wanted ??= request.Restore is { IsDrill: true } ? SavedContexts.Drill : null;
         var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
-        var version = await remote.InstallAsync(PackagesOf(session, parse, Release.Version), cancellation);
-        // An earlier release would ignore the backup, and begin an empty cluster.
-        if (request.Restore is not null && version.Split('.') is ["0", "1" or "2" or "3" or "4", ..])
-            throw new RefusedException($"release {version} cannot begin with a backup; upgrade its packages first");
+        await remote.InstallAsync(PackagesOf(session, parse, Release.Version), cancellation);
         request.Context = new()
         {
             Name = Holder(), LivesMs = ContextCommands.DefaultMs, Renews = true,

@@ -333,6 +333,7 @@ public sealed class ControlServer : IAsyncDisposable
             ContinuesAlone = directory.ContinuesAlone,
             Refuses = (peer, state) => state.Cluster is { AbandonedServers: { Count: > 0 } abandoned }
                 && CertificateSubject.Of(new X509Certificate2(peer))?.Id is { } id && abandoned.Any(s => s.Id == id),
+            MayRaiseOldData = new Standing(directory, settings, identity).MayLeadAsync,
             Tls = tls,
             Loggers = loggers,
             Rejoin = directory.ContinuesAlone ? null : new Rejoining(directory, settings, identity).Steps,

@@ -23,6 +23,20 @@ internal sealed class Standing(ServerDirectory directory, ServerSettings setting
     public Task CheckAsync(CancellationToken cancellation) => CheckAsync(
         directory.Joining ?? directory.OtherServers(settings.ApiAddress), ownLevel: 0, cancellation);
 
+    /// <summary>Returns false if <see cref="RunAsync"/> is about to stop this server.</summary>
+    public async Task<bool> MayLeadAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await CheckAsync(cancellation);
+            return true;
+        }
+        catch (ServerStartException)
+        {
+            return false;
+        }
+    }
+
     private async Task CheckAsync(IReadOnlyList<string> others, int ownLevel, CancellationToken cancellation)
     {
         if (directory.Outdated is { } known)

@@ -33,6 +33,7 @@ internal sealed class RaftNode : IAsyncDisposable
     private readonly RaftGroup _cluster;
     private readonly LeadershipWatch _leadership;
     private readonly StateFeed _feed;
+    private readonly Func<CancellationToken, Task<bool>> _mayRaise;
     private readonly Action<Exception> _failed;
     private readonly CancellationTokenSource _closing = new();
     private readonly long _soloTerm;
@@ -45,7 +46,7 @@ internal sealed class RaftNode : IAsyncDisposable
         _log = options.Loggers.CreateLogger<RaftNode>();
         (_parts, Machine, _entries) = (parts, parts.Machine, parts.Entries);
         (_cluster, _soloTerm, _leadership, _failed) = (cluster, soloTerm, around.Leadership, around.Failed);
-        _feed = around.Feed;
+        (_feed, _mayRaise) = (around.Feed, options.MayRaiseOldData);
         _following = FollowLeadershipAsync();
     }
 
@@ -289,13 +290,14 @@ internal sealed class RaftNode : IAsyncDisposable
             var entry = new ChangeEntry(Guid.NewGuid(), [raise], ReleaseWindow.OldestLevel).ToBytes();
             try
             {
-                await ReplicateAsync(entry, batch: null, leadership, until.Token).ConfigureAwait(false);
+                if (await _mayRaise(until.Token).ConfigureAwait(false))
+                    await ReplicateAsync(entry, batch: null, leadership, until.Token).ConfigureAwait(false);
             }
             catch (Exception e) when (FailureOfDisk(e) is null)
             {
                 _log.LogDebug("the format level of the old data is not raised yet: {Reason}", e.Message);
-                await Task.Delay(RaisePause, until.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+            await Task.Delay(RaisePause, until.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         return !until.IsCancellationRequested;
     }

@@ -26,8 +26,7 @@ internal sealed class VolumeAddition(LeaderWork work, string name, string nodeNa
             if (data.KindCase is VolumeData.KindOneofCase.Tar or VolumeData.KindOneofCase.End)
                 await VolumeStreams.WriteAsync(node, target, data, cancellation);
         }
-        return (await answer).Sum is { Sha256.Length: > 0 } sum ? sum : throw Refusals.Precondition(
-            $"the agent of {node.Hostname} cannot add files to a volume; `orc upgrade` replaces it");
+        return (await answer).Sum;
     }
 
     private (Volume Volume, VolumeCopy Copy, Node Node) Find()

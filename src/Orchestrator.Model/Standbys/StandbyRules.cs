@@ -13,7 +13,7 @@ public static class StandbyRules
 
     public static string? Obstacle(Node node) => node.Description.KeepsStandbys ? null
         : $"{node.Hostname} cannot keep volumes with a standby: "
-            + (node.Description.StandbyObstacle is { Length: > 0 } reason ? reason : "upgrade its agent");
+            + (node.Description.StandbyObstacle is { Length: > 0 } reason ? reason : "it has not reported a pool");
 
     /// <summary>Returns the reason why the service cannot have this mount, or null if it can.</summary>
     public static string? Error(string stack, ServiceSpec service, MountSpec mount) => mount switch

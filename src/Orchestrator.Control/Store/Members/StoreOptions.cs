@@ -52,6 +52,9 @@ public sealed record StoreOptions
     /// </summary>
     public bool IsMember { get; init; }
 
+    /// <summary>Returns false while a server answers that could not read the raised data of an old release.</summary>
+    public Func<CancellationToken, Task<bool>> MayRaiseOldData { get; init; } = _ => Task.FromResult(true);
+
     /// <summary>The options for mutual TLS between servers, or null for plain TCP.</summary>
     public StoreTls? Tls { get; init; }
 

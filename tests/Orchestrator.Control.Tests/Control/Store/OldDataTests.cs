@@ -30,6 +30,26 @@ public sealed class OldDataTests
     }
 
     [Fact]
+    public async Task The_raise_waits_while_an_old_server_answers()
+    {
+        var (asked, isOldServerUp) = (0, true);
+        await using var cluster = await StoreCluster.StartAsync(1, options => options with
+        {
+            MayRaiseOldData = _ => Task.FromResult(Interlocked.Increment(ref asked) > 0 && !isOldServerUp),
+        });
+        await cluster.ProposeAsync(StoreCluster.Found(FormatLevel.Sixth));
+        await cluster.Servers[0].StopAsync();
+        await cluster.Servers[0].StartAsync();
+        var store = cluster.Servers[0].Store;
+
+        await Wait.UntilAsync(() => asked > 1);
+
+        Assert.Equal((FormatLevel.Sixth, false), (store.State.FormatLevel, store.IsLeader));
+        isOldServerUp = false;
+        Assert.Equal(ReleaseWindow.OldestLevel, (await cluster.LeaderAsync()).Store.State.FormatLevel);
+    }
+
+    [Fact]
     public async Task Each_server_writes_a_snapshot_at_the_newest_level()
     {
         await using var cluster = await StoreCluster.StartAsync(3);
