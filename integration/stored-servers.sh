@@ -172,6 +172,8 @@ expect_members() { # LEVEL
   done
 }
 
+has_other_snapshot() { last_snapshot_of "$1" | grep -vxF "$2"; } # HOST NAME
+
 expect_sites() {
   local level page
   for level in 5 6 7; do
@@ -183,9 +185,11 @@ expect_sites() {
 
 check() {
   local host level
+  local -A snapshots
   lab net 3 1
   set_date "$(day 1)"
   unpack "$archive" "$dir/disks"
+  for host in "${servers[@]}"; do snapshots[$host]=$(last_snapshot_of "$host"); done
   check_replay
   for host in "${servers[@]}"; do start_server "$host"; done
   start_worker agent1
@@ -196,6 +200,8 @@ check() {
   expect_sites
   orc rollout undo shop/db --to 1
   expect_shop first
+  # After the raise of the level, the next start reads a snapshot in place of the old entries.
+  for host in "${servers[@]}"; do await "a new snapshot on $host" has_other_snapshot "$host" "${snapshots[$host]}"; done
   for host in "${servers[@]}"; do lab kill "$host"; done
   for host in "${servers[@]}"; do start_server "$host"; done
   expect_members "$level"
