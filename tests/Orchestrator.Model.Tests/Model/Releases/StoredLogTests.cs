@@ -12,17 +12,17 @@ public sealed class StoredLogTests
 {
     private const int DigestBytes = 8;
 
-    private static readonly string s_folder =
+    private static readonly string Folder =
         Path.Combine(SourceTree.Root, "tests/Orchestrator.Model.Tests/Model/Releases");
 
     public static TheoryData<string> Logs =>
-        [.. Directory.GetFiles(s_folder, "*.log.gz").Select(p => Path.GetFileName(p))];
+        [.. Directory.GetFiles(Folder, "*.log.gz").Select(p => Path.GetFileName(p))];
 
     [Theory]
     [MemberData(nameof(Logs))]
     public void The_log_gives_the_same_states(string name)
     {
-        var file = File.OpenRead(Path.Combine(s_folder, name));
+        var file = File.OpenRead(Path.Combine(Folder, name));
         using var log = new BinaryReader(new GZipStream(file, CompressionMode.Decompress));
         var (state, revision) = (ClusterState.Empty, 0ul);
         while (log.BaseStream.ReadByte() == 1)
