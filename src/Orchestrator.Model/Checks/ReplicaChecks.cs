@@ -6,7 +6,8 @@ using Orchestrator.Model.Volumes;
 namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds replicas that must not or cannot share the files which they mount under one name.</summary>
-internal sealed class ReplicaChecks(StackChange stack)
+/// <param name="after">The state after the change.</param>
+internal sealed class ReplicaChecks(StackChange stack, ClusterState after)
 {
     public IEnumerable<ChangeFinding> Find() =>
         stack.Services.SelectMany(service => OfLimitPerNode(service).Concat(OfDatabase(service)).Take(1));
@@ -22,9 +23,9 @@ internal sealed class ReplicaChecks(StackChange stack)
         {
             Subject = FindingKind.SplitData.Name, Stack = service.Stack, About = volume,
             Problem = $"the replicas of {service.Id} see different files in {MountedData.Describe(volume)}, which is "
-                + $"on {string.Join(" and ", copies.Select(copy => FindingText.HostnameOf(state, copy)))}",
-            Remedy = "if each replica needs its own files, add `x-orc-identity: stable`; otherwise keep one copy, and "
-                + "remove the others with `orc volume rm --force VOLUME --node NODE`",
+                + $"on {string.Join(", ", copies.Select(copy => FindingText.HostnameOf(state, copy)))}",
+            Remedy = "if each replica needs its own files, add `x-orc-identity: stable`; otherwise bring all files "
+                + "into one copy, and then remove the others with `orc volume rm --force VOLUME --node NODE`",
         };
 
     // A stable identity gives each replica a volume, but no directory of the node.
@@ -45,8 +46,12 @@ internal sealed class ReplicaChecks(StackChange stack)
         || service.Before?.Spec.MaxReplicasPerNode != service.After.MaxReplicasPerNode
         || !service.Before.Spec.Container.Mounts.Equals(service.After.Container.Mounts);
 
-    private int CountNodes(ServiceSpec spec, string volume) =>
-        Math.Max(1, CommonVolumes.CopiesOf(stack.State, ServiceIds.Of(stack.Name, spec.Name), spec, volume).Count);
+    // Files without a user get a slot each, as those that have come from the machines of a Swarm.
+    private int CountNodes(ServiceSpec spec, string volume) => Math.Max(
+        1,
+        CommonVolumes.CopiesOf(stack.State, ServiceIds.Of(stack.Name, spec.Name), spec, volume).Count
+        + (after.Volumes.GetValueOrDefault(volume)?.Copies
+            .Count(copy => copy is { Filled: true, LeftBehind: false, Users.Count: 0 }) ?? 0));
 
     // A service that has had these servers before is not asked again, because each release would otherwise stop.
     private IEnumerable<ChangeFinding> OfDatabase(ServiceChange service) =>

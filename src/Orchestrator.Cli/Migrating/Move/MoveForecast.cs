@@ -86,6 +86,9 @@ internal sealed class MoveForecast(Session session, DockerFleet fleet, DockerSur
     {
         var spec = stack.Spec.Clone();
         var copied = stack.Plan.Data.Where(data => data.GoesToNode).Select(data => data.Target).ToList();
+        // Until each machine's files have arrived, the cluster would keep the replicas of one volume together.
+        foreach (var service in spec.Services.Where(service => copied.Count > 0 && service.Container.Mounts.Count > 0))
+            service.MaxReplicasPerNode = 0;
         foreach (var mounts in spec.Services.Select(service => service.Container.Mounts))
             foreach (var mount in mounts.Where(each => each.External && copied.Contains(each.Source)).ToList())
                 mounts.Remove(mount);

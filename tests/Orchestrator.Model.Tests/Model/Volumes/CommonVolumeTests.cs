@@ -66,7 +66,7 @@ public sealed class CommonVolumeTests
         _shop.Cluster.Settle(60_000);
 
         Assert.Equal(homes, _shop.Cluster.Live("db").ToDictionary(replica => replica.Slot, replica => replica.NodeId));
-        Assert.EndsWith("the path /srv/files, which is on a and b and c", Assert.Single(_shop.Questions).Problem);
+        Assert.EndsWith("the path /srv/files, which is on a, b, c", Assert.Single(_shop.Questions).Problem);
     }
 
     [Fact]
@@ -78,6 +78,17 @@ public sealed class CommonVolumeTests
         _shop.Apply(Three("volume"));
 
         Assert.Equal(["a", "b"], _shop.Cluster.Live("db").Select(replica => replica.NodeId).Distinct().Order());
+    }
+
+    [Theory, InlineData("a b", 1), InlineData("a b c", 0)]
+    public void A_limit_for_each_node_is_accepted_if_enough_nodes_have_files(string holders, int refusals)
+    {
+        foreach (var node in holders.Split(' '))
+            _shop.Do(new Operation { PutVolume = new PutVolume { Name = "shop_files", NodeId = node } });
+
+        var findings = _shop.Find(_shop.Put("shop", Three("volume").With(db => db.MaxReplicasPerNode = 1)));
+
+        Assert.Equal(refusals, findings.Count(finding => finding.Kind == FindingKind.SplitData));
     }
 
     [Fact]
