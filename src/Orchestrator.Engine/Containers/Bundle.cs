@@ -18,11 +18,12 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
         var image = new LayerView(options.Image.LayerDirectories);
         var hostname = options.Hostname.Length > 0 ? options.Hostname : options.HostNetwork || options.HostUts ? Environment.MachineName : options.Id[..Math.Min(12, options.Id.Length)];
         var process = ContainerProcess.Resolve(options, options.Image.Config, hostname);
-        var plan = new MountPlan(volumes, image, options.Id) { HashesNames = options.ImitatesDocker };
+        var user = ImageUser.Resolve(
+            process.User, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"), options.AddGroups);
+        var plan = new MountPlan(volumes, image, options.Id, user) { HashesNames = options.ImitatesDocker };
         var mounts = plan.Make(options.Mounts, options.Image.Config.Volumes).ToList();
         // The user's own mount of such a file has priority.
         mounts = [.. mounts, .. WriteNetworkFiles(options, hostname).Where(f => mounts.All(m => m.Target != f.Target))];
-        var user = ImageUser.Resolve(process.User, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"), options.AddGroups);
         var users = Isolate(options, user, mounts);
         GiveSources(options, user);
         CreateWritableLayer(options.ImitatesDocker);

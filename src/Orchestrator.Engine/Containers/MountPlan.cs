@@ -11,7 +11,7 @@ internal sealed record PlannedMount(
 
 /// <summary>Creates the sources of a container's mounts on this machine, such as new volumes. It also sorts the mounts,
 /// so that no mount hides another one that is inside it.</summary>
-internal sealed class MountPlan(VolumeStore volumes, LayerView image, string containerId)
+internal sealed class MountPlan(VolumeStore volumes, LayerView image, string containerId, ImageUser user)
 {
     /// <summary>If true, the name of an anonymous volume has 64 hexadecimal digits.</summary>
     public bool HashesNames { get; init; }
@@ -102,6 +102,9 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
     private void Provide(string name, VolumeMount mount, string target)
     {
         var content = mount.IsLeftEmpty ? null : image;
+        // Docker leaves a new volume to root, so a program with another user cannot write to its own data.
+        if (mount is { OfCluster: true, ReadOnly: false } && user.Uid != 0)
+            mount = mount with { NewOwner = (user.Uid, user.Gid) };
         if ((mount.Source ?? (mount.OfCluster ? null : volumes.Find(name)?.Source)) is { } source)
             volumes.Mount(name, source, containerId, content, target);
         else

@@ -28,4 +28,7 @@ public sealed record VolumeMount(string? Name, string Target, bool ReadOnly = fa
     /// <summary>If true, a new volume stays empty. By default it gets the files that the image has at the same
     /// path.</summary>
     public bool IsLeftEmpty { get; init; }
+
+    /// <summary>The owner of a new volume's top directory. Null takes that of the image's directory, or root.</summary>
+    public (uint Uid, uint Gid)? NewOwner { get; init; }
 }

@@ -40,11 +40,11 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
                 Receive(name, found.Arrival);
             var info = Find(name);
             if (info is null)
-                Create(name, NewInfo(mount), data => Fill(image, imagePath, data));
+                Create(name, NewInfo(mount), data => Fill(mount, image, imagePath, data));
             else if (info.Source is not null)
                 TakeBack(name, info);
             else if (info.Unfilled)
-                Fill(name, info, image, imagePath);
+                Fill(name, info, data => Fill(mount, image, imagePath, data));
         }
         return PathOf(name);
     }
@@ -133,13 +133,13 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         }
     }
 
-    private void Fill(string name, VolumeInfo info, LayerView? image, string imagePath)
+    private void Fill(string name, VolumeInfo info, Action<string> fill)
     {
         if (!Directory.EnumerateFileSystemEntries(PathOf(name)).Any())
         {
             var unfinished = Path.Combine(DirectoryOf(name), "_filling");
             FileTree.Delete(unfinished);
-            Fill(image, imagePath, unfinished);
+            fill(unfinished);
             FlushFilled(unfinished);
             FileSystem.Rename(unfinished, PathOf(name));
             info = info with { FilledAtUnixMs = Now };
@@ -147,11 +147,13 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         (info with { Unfilled = false }).Save(DirectoryOf(name));
     }
 
-    private static void Fill(LayerView? image, string imagePath, string data)
+    private static void Fill(VolumeMount mount, LayerView? image, string imagePath, string data)
     {
         Directory.CreateDirectory(data);
         if (image is not null)
             FileTree.CopyDirectory(image, imagePath, data);
+        if (mount.NewOwner is var (uid, gid))
+            FileSystem.ChangeOwner(data, uid, gid);
     }
 
     // Flushes the files of a new volume to disk. An empty volume needs no separate flush, because its directory is

@@ -1,4 +1,5 @@
 using Orchestrator.Engine;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;
@@ -75,6 +76,24 @@ public sealed class LayerViewTests : IDisposable
         File.WriteAllText(Path.Combine(volume, "a"), "written");
         Assert.Equal("written", File.ReadAllText(Path.Combine(Store.Ensure("stack_data", new VolumeMount("stack_data", "/data"), View, "/data"), "a")));
         Assert.Equal(["stack_data"], Store.Names);
+    }
+
+    [Theory]
+    [InlineData(1000u, true, false, 1000u), InlineData(0u, true, false, 999u)]
+    [InlineData(1000u, true, true, 999u), InlineData(1000u, false, false, 999u)]
+    public void A_new_volume_of_a_service_belongs_to_its_first_writer(
+        uint uid, bool ofCluster, bool readOnly, uint owner)
+    {
+        RequireRoot();
+        Write("base/data/a", "from base");
+        FileSystem.ChangeOwner(Path.Combine(_directory, "base/data"), 999, 999);
+        var mount = new VolumeMount("stack_data", "/data", readOnly) { OfCluster = ofCluster };
+
+        foreach (var each in new[] { uid, 7u })
+            new MountPlan(Store, View, $"c{each}", new ImageUser(each, each, [], "/")).Make([mount], []);
+
+        var status = FileSystem.Status(Store.PathOf("stack_data"))!.Value;
+        Assert.Equal((owner, owner), (status.Uid, status.Gid));
     }
 
     [Theory]
