@@ -53,9 +53,9 @@ internal sealed class EmptyMountChecks(StackChange stack, ClusterState after)
         from name in stack.Put is { Holders: not null, Parts.Count: 0 } ? HeldData.MountedBy(service.After) : []
         where !DataPaths.IsPath(name) && !NamesOf(service.Before?.Spec).Contains(name) && !IsKnown(name)
         select stack.Create(
-            FindingKind.EmptyMount, service.After.Name, name,
+            FindingKind.MissingVolume, service.After.Name, name,
             $"no node has the external volume {name}, so service {service.After.Name} would begin with an empty one",
-            "compare its name with `orc volume ls`").Identify("unknown");
+            "compare its name with `orc volume ls`; for a new volume, leave `external` out").Identify("unknown");
 
     private IEnumerable<ChangeFinding> OfBackups(ServiceSpec spec) =>
         from volume in IsSoonAfterRestore() ? VolumeNames.Tying(stack.Name, spec, 1) : []

@@ -102,8 +102,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "A rollback starts an earlier image on data that a later one has served.");
 
     public static readonly FindingKind EmptyMount = Question(
-        "empty-mount", RiskKind.OtherData,
-        "No node has an external volume, or a replica starts away from the files of a mount.");
+        "empty-mount", RiskKind.OtherData, "A replica starts away from the files of a mount.");
 
     public static readonly FindingKind UnusedBackup = Question(
         "unused-backup", RiskKind.OtherData,
@@ -173,6 +172,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind CipherText = Risk(
         "cipher-text", RiskKind.CipherText, "A value is text that SOPS has encrypted.");
+
+    public static readonly FindingKind MissingVolume = Risk(
+        "missing-volume", RiskKind.OtherData, "No node has an external volume, so it would begin empty.");
 
     public static readonly FindingKind OtherProject = Risk(
         "other-project", RiskKind.OtherProject, "Another project in a directory of the same name replaces a stack.");

@@ -196,8 +196,9 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
                 Digests = { stack.Digests },
             };
             var plan = await PlanAsync(stack, files, cancellation);
-            // The containers have shared these files in Docker, and have had these values there.
-            request.Accept.Add(FindingKind.SharedPath.Name);
+            // The containers have shared these files in Docker, and have had these values there. The move has copied
+            // each volume with files.
+            request.Accept.Add([FindingKind.SharedPath.Name, FindingKind.MissingVolume.Name]);
             request.Accept.Add(plan.Risks
                 .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText).Select(risk => risk.Id));
             var answer = await new OfferedProject(files).ApplyAsync(session, request, cancellation);

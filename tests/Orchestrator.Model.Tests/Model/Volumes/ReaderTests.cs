@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model.Risks;
@@ -116,14 +117,14 @@ public sealed class ReaderTests
     }
 
     [Theory, InlineData("c", 0), InlineData("", 1)]
-    public void An_external_volume_is_found_on_its_node_or_is_a_question(string holder, int questions)
+    public void An_external_volume_is_found_on_its_node_or_stops_a_script(string holder, int risks)
     {
         var player = Specs.Service("player");
         player.Container.Mounts.Add(new MountSpec { Source = "songs", Target = "/songs", External = true });
 
         var findings = _cluster.DoAsScript(Ask(player, "songs", holder));
 
-        Assert.Equal((questions, questions), (findings.Count, _cluster.Questions.Count));
+        Assert.Equal(Enumerable.Repeat(FindingWeight.Risk, risks), findings.Select(finding => finding.Weight));
         Assert.StartsWith(holder, PlayerNodes.Single());
     }
 
