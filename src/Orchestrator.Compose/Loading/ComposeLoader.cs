@@ -102,6 +102,8 @@ public static class ComposeLoader
         };
         var result = Read(merged, request, draft, Lookup, report);
         result.Facts.IsNamedByDirectory = StackName.IsOfDirectory(roots, request.StackName, variables.Find);
+        if (StackName.IsFixed(roots, request.StackName, variables.Find))
+            result.Facts.NamedBy = string.Join(' ', files.Select(Path.GetFileName));
         return result with { LocalDirectory = request.Directory };
     }
 

@@ -15,6 +15,10 @@ internal static partial class StackName
     public static bool IsOfDirectory(IReadOnlyList<YamlMapping> roots, string? given, Func<string, string?> lookup) =>
         given is null && string.IsNullOrEmpty(lookup(Variable)) && FindWritten(roots) is null;
 
+    /// <summary>Returns whether the project has one name, so that another one is a rename and no second copy.</summary>
+    public static bool IsFixed(IReadOnlyList<YamlMapping> roots, string? given, Func<string, string?> lookup) =>
+        given is null && string.IsNullOrEmpty(lookup(Variable)) && FindWritten(roots)?.Value.Contains('$') != true;
+
     public static string Find(IReadOnlyList<YamlMapping> roots, string? given, string directory, Func<string, string?> lookup, Report report)
     {
         if (given is not null)

@@ -83,8 +83,7 @@ internal sealed record ResolvedStack(
         };
         record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
         record.Inactive.Add(project.Inactive.Where(name => name.Length <= NameLengthMost).Take(UnsetMost));
-        record.Identity = project.Identity?.CalculateSize() <= NameLengthMost ? project.Identity
-            : State.Stacks.GetValueOrDefault(Spec.Name)?.Project?.Identity;
+        AddSource(record, project);
         var isRecorded = !IsEdit || TextVersion.Length > 0;
         var facts = Facts with
         {
@@ -92,8 +91,21 @@ internal sealed record ResolvedStack(
             Empty = [.. project.Empty.Take(UnsetMost)],
             VariableFiles = project.VariableFiles,
             IsNamedByDirectory = project.IsNamedByDirectory,
+            NamedBy = project.NamedBy,
         };
         return this with { Facts = facts, Project = isRecorded ? record : null };
+    }
+
+    // Only an apply from a directory tells where the stack and its name come from.
+    private void AddSource(ProjectRecord record, ProjectFacts project)
+    {
+        var known = State.Stacks.GetValueOrDefault(Spec.Name)?.Project;
+        var isOfDirectory = project.Identity?.CalculateSize() <= NameLengthMost;
+        record.Identity = isOfDirectory ? project.Identity : known?.Identity;
+        if (isOfDirectory && State.FormatLevel >= FormatLevel.Eighth && project.NamedBy.Length <= NameLengthMost)
+            record.NamedBy = project.NamedBy;
+        else if (known is { HasNamedBy: true })
+            record.NamedBy = known.NamedBy;
     }
 
     private static bool IsShort(KeyValuePair<string, string> origin) =>

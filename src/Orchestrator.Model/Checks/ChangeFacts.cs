@@ -24,6 +24,9 @@ public sealed record ChangeFacts
     /// <summary>True if only the name of the project's directory has chosen the stack.</summary>
     public bool IsNamedByDirectory { get; init; }
 
+    /// <summary>The compose files that have named the stack. It is empty if a flag or a variable has.</summary>
+    public string NamedBy { get; init; } = "";
+
     /// <summary>The secrets, configs and files that would become cipher text, such as "secret password".</summary>
     public IReadOnlyList<string> CipherTexts { get; init; } = [];
 

@@ -70,10 +70,24 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
 
     private IEnumerable<ChangeFinding> OfNewName() => (
         from other in Sent.Identity is null ? [] : stack.State.Stacks.Values
-        where other is { Project.Identity: not null, Preview: null, RenamedTo: "", Spec.Volumes.Count: > 0 }
-        where IsSame(other.Project.Identity, Sent.Identity!) && other.Spec.Volumes.Equals(stack.Put!.Spec.Volumes)
-        select new ChangeFinding(
-            FindingKind.NewName, "",
-            $"this project runs as stack {other.Name} already, and stack {stack.Name} does not get its volumes",
-            $"if only the name changes, `orc stack rename {other.Name} {stack.Name}` must come first")).Take(1);
+        where other is { Project.Identity: not null, Preview: null, RenamedTo: "" }
+            && IsSame(other.Project.Identity, Sent.Identity!) && HasSameVolume(other)
+        let isRename = IsFormerName(other)
+        orderby isRename descending
+        let problem =
+            $"this project runs as stack {other.Name} already, and stack {stack.Name} does not get its volumes"
+        let remedy = $"if only the name changes, `orc stack rename {other.Name} {stack.Name}` must come first"
+        select isRename
+            ? stack.Create(FindingKind.OtherData, "", other.Name, problem, $"{remedy}; for a second copy, use --name")
+                .Identify("name")
+            : new ChangeFinding(FindingKind.NewName, "", problem, remedy)).Take(1);
+
+    private bool HasSameVolume(Stack other) => other.Spec.Volumes.Where(volume => volume.ExternalName.Length == 0)
+        .IntersectBy(stack.Put!.Spec.Volumes.Select(volume => volume.Name), volume => volume.Name).Any();
+
+    // Other files, a flag or a variable mean a second copy. A record without that fact counts as the same files.
+    private bool IsFormerName(Stack other) => facts.NamedBy.Length > 0
+        && (!other.Project.HasNamedBy || other.Project.NamedBy == facts.NamedBy)
+        && stack.State.Volumes.Values.Any(
+            volume => volume.Stack == other.Name && volume.Copies.Any(copy => copy.Filled || copy.Doubtful));
 }

@@ -74,6 +74,21 @@ public sealed class ProjectRiskTests
         Assert.Equal(kind, KindsOf(From(directory, _cluster.Put("store", Db(Volume("data"))))));
     }
 
+    [Theory]
+    [InlineData("compose.yaml", "compose.yaml", "other-data"), InlineData(null, "compose.yaml", "other-data")]
+    [InlineData("compose.yaml", "", "new-name"), InlineData("", "compose.yaml", "new-name")]
+    [InlineData("prod.yaml", "staging.yaml", "new-name")]
+    public void A_changed_name_stops_a_script_but_a_second_copy_does_not(string? before, string now, string kind)
+    {
+        var first = From("/shop", _cluster.Put("shop", Db(Volume("data"))));
+        if (before is not null)
+            first.PutStack.Project.NamedBy = before;
+        _cluster.Do(first);
+        _cluster.Facts = new ChangeFacts { NamedBy = now };
+
+        Assert.Equal(kind, KindsOf(From("/shop", _cluster.Put("store", Db(Volume("data")), Db(Volume("more"), "b")))));
+    }
+
     private static Operation From(string identity, Operation put)
     {
         var words = $"{identity}   ".Split(' ');
