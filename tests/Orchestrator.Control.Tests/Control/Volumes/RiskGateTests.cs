@@ -55,6 +55,8 @@ public sealed class RiskGateTests : IAsyncLifetime
     public async Task A_question_stops_a_person_and_stays_in_the_doctor_after_a_script()
     {
         await using var cluster = await StartAsync();
+        foreach (var node in cluster.State.Nodes.Keys)
+            cluster[node].Examined = new ExaminePathsResponse { Paths = { ["/srv/media"] = NodePath.PathAbsent } };
         Task<ApplyStackResponse> ApplyAsync(string name, bool asks)
         {
             var spec = Specs.Stack(name, Specs.Service(name, image: Image).Bind("/srv/media"));

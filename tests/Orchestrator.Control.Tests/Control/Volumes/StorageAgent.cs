@@ -21,6 +21,7 @@ internal sealed class StorageAgent : IAsyncDisposable
     private readonly Dispatcher.DispatcherClient _client;
     private readonly AsyncDuplexStreamingCall<AgentMessage, ServerMessage> _session;
     private readonly Channel<ServerMessage> _answers = Channel.CreateUnbounded<ServerMessage>();
+    private readonly SemaphoreSlim _turn = new SemaphoreSlim(1);
     private readonly Task _reading;
 
     private StorageAgent(ServerChannel channel)
@@ -36,6 +37,9 @@ internal sealed class StorageAgent : IAsyncDisposable
 
     public FoundFiles Found { get; set; } = new FoundFiles { Exist = true };
 
+    /// <summary>The answer to a question about the node's paths. Without one, such a call fails.</summary>
+    public ExaminePathsResponse? Examined { get; set; }
+
     public Func<VolumeCall, bool> Refuses { get; set; } = _ => false;
 
     /// <summary>Is awaited before the answer to each call.</summary>
@@ -46,7 +50,7 @@ internal sealed class StorageAgent : IAsyncDisposable
     public static async Task<StorageAgent> RegisterAsync(ServerChannel channel, Register register)
     {
         var agent = new StorageAgent(channel);
-        await agent._session.RequestStream.WriteAsync(new AgentMessage { Register = register });
+        await agent.WriteAsync(new AgentMessage { Register = register });
         await agent._answers.Reader.ReadAsync(ServerGroup.Deadline);
         return agent;
     }
@@ -56,8 +60,8 @@ internal sealed class StorageAgent : IAsyncDisposable
     /// <summary>Returns when the leader has handled the message, as the answer to a later heartbeat shows.</summary>
     public async Task SendAsync(AgentMessage message)
     {
-        await _session.RequestStream.WriteAsync(message);
-        await _session.RequestStream.WriteAsync(new AgentMessage { Heartbeat = new Heartbeat() });
+        await WriteAsync(message);
+        await WriteAsync(new AgentMessage { Heartbeat = new Heartbeat() });
         await _answers.Reader.ReadAsync(ServerGroup.Deadline);
     }
 
@@ -65,6 +69,21 @@ internal sealed class StorageAgent : IAsyncDisposable
     {
         _session.Dispose();
         await _reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _turn.Dispose();
+    }
+
+    // The leader may ask for the holdings before the write of the registration has returned.
+    private async Task WriteAsync(AgentMessage message)
+    {
+        await _turn.WaitAsync(ServerGroup.Deadline);
+        try
+        {
+            await _session.RequestStream.WriteAsync(message);
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
     private async Task ReadAsync()
@@ -75,10 +94,25 @@ internal sealed class StorageAgent : IAsyncDisposable
             if (message is { Registered: not null } or { HeartbeatAck: not null })
                 _answers.Writer.TryWrite(message);
             if (message.TellHoldings is not null)
-                await _session.RequestStream.WriteAsync(new AgentMessage { Holdings = new Holdings() });
+                await WriteAsync(new AgentMessage { Holdings = new Holdings() });
             if (message.OpenStream is { Volume: not null } open)
                 _ = AnswerAsync(open.StreamId, open.Volume);
+            else if (message.OpenStream is { HasEngineMethod: true } relayed)
+                _ = AnswerRelayedAsync(relayed.StreamId);
         }
+    }
+
+    private async Task AnswerRelayedAsync(string streamId)
+    {
+        using var stream = _client.Attach();
+        await stream.RequestStream.WriteAsync(new StreamChunk { Open = streamId });
+        await stream.ResponseStream.MoveNext();
+        if (Examined is { } answer)
+            await stream.RequestStream.WriteAsync(new StreamChunk { EngineMessage = answer.ToByteString() });
+        var end = new EngineCallEnd { Status = (int)(Examined is null ? StatusCode.Internal : StatusCode.OK) };
+        await stream.RequestStream.WriteAsync(new StreamChunk { EngineEnd = end });
+        await stream.RequestStream.CompleteAsync();
+        await stream.ResponseStream.ReadAllAsync().CountAsync();
     }
 
     private async Task AnswerAsync(string streamId, VolumeCall call)
