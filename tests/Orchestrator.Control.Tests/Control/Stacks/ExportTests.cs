@@ -60,7 +60,8 @@ public sealed class ExportTests : IAsyncLifetime
             foreach (var service in spec.Services)
                 service.Container.Image = _cluster.Image;
             await ProvideAsync(spec);
-            var (status, text) = await _cluster.Owner.TryAsync("Api/ApplyStack", new ApplyStackRequest { Spec = spec });
+            var request = new ApplyStackRequest { Spec = spec, Accept = { "missing-volume" } };
+            var (status, text) = await _cluster.Owner.TryAsync("Api/ApplyStack", request);
             Assert.True(status == StatusCode.OK, $"{name}: {text}");
             await AssertNothingChangesAsync(spec.Name);
             await _cluster.Owner.AskAsync("Api/RemoveStack", new RemoveStackRequest { Name = spec.Name });
