@@ -28,7 +28,7 @@ internal static class BackupCommand
             WriteAsync(session, parse.GetRequiredValue(file), parse.GetValue(password), cancellation));
     }
 
-    // Who gives a password means a file, because a schedule has its own. So the option stays, for the advice.
+    // A user who adds --password-file wants a file called "now". The hidden option lets the error say so.
     private static Command CreateNow(Shell shell)
     {
         var password = new Option<string?>("--password-file") { Hidden = true };

@@ -24,7 +24,7 @@ internal static class ReturnObstacles
         !DataGuards.WouldDowngrade(way.State, way.Service, way.Target.Spec) ? null
             : $"version {way.Service.Version} has served on its data; `orc rollback {way.Service.Id}` lets you decide";
 
-    // Nobody has asked for a default rollback, so it must not stop a program in the middle of its data.
+    // The default rollback must not stop a replica that may be converting its data, because that can damage the data.
     private static string? FindImport(ClusterState state, Service service) =>
         service.Spec.Update.IsDefault(DefaultKeys.FailureKey) && !UpdateRecords.IsUpdating(service)
         && state.ReplicasOf(service.Id).All.Any(replica => replica.SpecRevision == service.SpecRevision

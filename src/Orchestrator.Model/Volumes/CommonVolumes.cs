@@ -3,8 +3,8 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
 
-/// <summary>One name is one directory, as with Compose. So the replicas of a service that mount one volume or path
-/// run on its node.</summary>
+/// <summary>Keeps the replicas of a service on the node of the volume or path that they all mount, so that they see
+/// the same files, as with Compose.</summary>
 internal static class CommonVolumes
 {
     /// <summary>Returns the volumes and paths that keep all replicas of the service on one node.</summary>
