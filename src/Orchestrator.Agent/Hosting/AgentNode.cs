@@ -133,7 +133,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var node = BackgroundLoop.Vital("node", stop => ServeAsync(
             membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
-            reports, lease, around.Paths, kept, machine, logger, stop));
+            reports, lease, around, kept, machine, logger, stop));
         var events = new BackgroundLoop(
             "events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
         StartCleaning(local, replicas, listed, pulls.Awaited, kept, builder);
@@ -265,7 +265,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private async Task ServeAsync(
         NodeMembership membership, ServerChannel servers, UsageMeter meter, ContainerEngine engine, ReplicaTable replicas, ImagePulls pulls, DataPlane dataPlane,
-        ImageReports images, ObservedReports reports, NodeLease lease, BindPaths paths, RegistryNode registry,
+        ImageReports images, ObservedReports reports, NodeLease lease, ReplicaSurroundings around, RegistryNode registry,
         MachineUseCases machine, ILogger logger, CancellationToken cancellationToken)
     {
         _surroundings.Bridges = dataPlane.Bridges;
@@ -284,13 +284,14 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Machine = machine,
         };
         var data = new NodeData(
-            engine.Volumes, () => paths.Kinds.Where(path => path.Value == PathKind.PathChangedFile).Select(p => p.Key),
+            engine.Volumes,
+            () => around.Paths.Kinds.Where(path => path.Value == PathKind.PathChangedFile).Select(p => p.Key),
             () => _standby.WantsRoom, options.Time, logger);
         var node = new SessionNode(options, membership, servers, dataPlane, streams, meter, disks, images, logger)
         {
             Registry = registry,
             Engine = engine,
-            Paths = paths,
+            Paths = around.Paths, Unnamed = around.Unnamed,
             Standby = _standby,
             Data = data, Sleepers = _sleep, Loops = _loops.Supervisor,
             Process = new AgentProcess(membership.Directory),

@@ -6,7 +6,6 @@ using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Replicas;
 
@@ -74,29 +73,6 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
         replica.Spec.Container.Mounts.Where(m => !m.ReadOnly).Select(DataPaths.Of).OfType<string>().Where(path =>
             IsLocalFile(replica.ReplicaId, path)
             && KindNow(path, PathKind.PathUnchangedFile, createdMs) == PathKind.PathChangedFile);
-
-    /// <summary>Returns the local directories of bound volumes in which nothing has changed since their first mount.
-    /// </summary>
-    /// <param name="isUnchanged">Compares the files of a mount's directory with a time.</param>
-    public List<string> FindUnchangedDirectories(Assignment replica, Func<MountSpec, string, long, bool> isUnchanged)
-    {
-        try
-        {
-            return
-            [
-                .. from path in BoundDirectories.MountedBy(replica.Spec)
-                   where _seen.TryGetValue((replica.ReplicaId, path), out var seen) && seen.Kind == PathKind.PathLocal
-                   let mount = replica.Spec.Container.Mounts.First(each => DataPaths.DeviceOf(each) == path)
-                   where store.FindFirstMountMs(path) is { } sinceMs && isUnchanged(mount, path, sinceMs)
-                   select path,
-            ];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Without a report the path ties its replica, which is the safe side.
-            return [];
-        }
-    }
 
     public void Forget(string replicaId)
     {

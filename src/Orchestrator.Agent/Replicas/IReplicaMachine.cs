@@ -84,12 +84,8 @@ internal interface IReplicaMachine
     /// <summary>Returns false if an ended container has surely stayed below its own limit of memory.</summary>
     bool HasMetOwnLimit(string replicaId) => true;
 
-    /// <summary>Returns the single files that an ended container has mounted and may have written to.</summary>
+    /// <summary>Returns the single files and anonymous volumes that an ended container may have written to.</summary>
     IEnumerable<string> FindChangedFiles(Assignment replica) => [];
-
-    /// <summary>Returns the directories of an ended container's bound volumes that surely are as at their first mount.
-    /// </summary>
-    IEnumerable<string> FindUnchangedPaths(Assignment replica) => [];
 
     /// <summary>Frees all resources of an ended replica except its record and its log.</summary>
     Task ReleaseAsync(Assignment replica);

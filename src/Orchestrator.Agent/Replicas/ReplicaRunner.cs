@@ -417,7 +417,6 @@ internal sealed partial class ReplicaRunner : IDisposable
             outcome.Message = _killReason ?? "";
         outcome.NodeLackedMemory = outcome.OomKilled && !_machine.HasMetOwnLimit(Id);
         outcome.ChangedFiles.Add(_machine.FindChangedFiles(Assignment));
-        outcome.UnchangedPaths.Add(_machine.FindUnchangedPaths(Assignment));
         // If the replica's lease is over, the process that supervises containers (`orc-runtime keeper`) may have killed
         // the container before this agent could stop it. In this case, too, the replica is reported as stopped by its
         // node.

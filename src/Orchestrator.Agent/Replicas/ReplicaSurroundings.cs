@@ -46,6 +46,8 @@ internal sealed class ReplicaSurroundings(
     public SecretFiles Secrets { get; } = secrets;
     public FileDeliveries Files { get; } = deliveries;
     public BindPaths Paths { get; } = new(engine.Volumes.Paths, deliveries.Paths.IsUnchanged);
+    public UnwrittenVolumes Unnamed { get; } =
+        new UnwrittenVolumes(name => deliveries.Directories.IsUnchanged(name, 0), TimeProvider.System);
     public ILogger Logger { get; } = logger;
     public required NodeLease Lease { get; init; }
     public required TimeProvider Time { private get; init; }
@@ -104,6 +106,8 @@ internal sealed class ReplicaSurroundings(
         foreach (var replica in records.Select(r => r.Assignment).Where(r => r.Spec.Container.Mounts.Count > 0))
             if (Engine.Find(replica.ReplicaId) is { State: not ContainerState.Ended } container)
                 Task.Run(() => Paths.Note(replica, container.Record.CreatedAtUnixMs)).Detach();
+        foreach (var id in records.Select(record => record.Assignment.ReplicaId))
+            Unnamed.Watch(id, Engine.Find(id)?.Record.Volumes ?? []);
     }
 
     /// <summary>Saves the record. A full disk is only logged, because this agent can continue without the file. Only a
@@ -153,6 +157,7 @@ internal sealed class ReplicaSurroundings(
         _cpus.TryRemove(replicaId, out _);
         Events.Note(replicaId, null);
         Paths.Forget(replicaId);
+        Unnamed.Forget(replicaId);
         Files.Release(replicaId);
         File.Delete(PathOf(replicaId));
     }
@@ -269,7 +274,7 @@ internal sealed class ReplicaSurroundings(
     private void Create(Assignment replica, ContainerOptions options)
     {
         foreach (var volume in replica.SupersededVolumes)
-            Engine.Volumes.SetAside(volume, "its replica has since written newer files on another node");
+            Engine.Volumes.SetAside(volume, "its replica has begun anew with an empty volume");
         CheckData(replica);
         var score = OomScores.Of(replica.Spec, Engine.UsualOomScore, Engine.MemoryBytes ?? MachineMemory.ReadBytes());
         options = options with { OomScoreAdj = score };
@@ -277,7 +282,9 @@ internal sealed class ReplicaSurroundings(
             mount is BindMount bind && Files.IsCopy(bind.Source) ? Secrets.Copy(replica.ReplicaId, bind) : mount;
         if (options.Isolation != IsolationLevel.None)
             options = options with { Mounts = [.. options.Mounts.Select(Separate)] };
-        Paths.Note(replica, Engine.Create(Sockets.Provide(replica, options)).Record.CreatedAtUnixMs);
+        var created = Engine.Create(Sockets.Provide(replica, options)).Record;
+        Paths.Note(replica, created.CreatedAtUnixMs);
+        Unnamed.Watch(replica.ReplicaId, created.Volumes);
         _identities.Write(replica);
     }
 
@@ -384,13 +391,8 @@ internal sealed class ReplicaSurroundings(
         Engine.Find(replicaId) is not { IsReleased: false } ended || Engine.CgroupOf(ended).HasMetMemoryLimit();
 
     public IEnumerable<string> FindChangedFiles(Assignment replica) => Engine.Find(replica.ReplicaId) is { } ended
-        ? Paths.FindChangedFiles(replica, ended.Record.CreatedAtUnixMs) : [];
-
-    public IEnumerable<string> FindUnchangedPaths(Assignment replica) =>
-        Paths.FindUnchangedDirectories(replica, (mount, path, sinceMs) =>
-            // The volume knows the mounts of releases that kept no record of its directory.
-            Engine.Volumes.Find(VolumeNames.Of(replica.Stack, mount) ?? "") is { } volume
-            && Files.Directories.IsUnchanged(path, Math.Min(sinceMs, volume.CreatedAtUnixMs)));
+        ? Paths.FindChangedFiles(replica, ended.Record.CreatedAtUnixMs).Concat(Unnamed.FindWritten(replica.ReplicaId))
+        : [];
 
     public async Task ReleaseAsync(Assignment replica)
     {

@@ -30,6 +30,7 @@ internal sealed class SessionNode(
     public required ContainerEngine Engine { get; init; }
 
     public required BindPaths Paths { get; init; }
+    public required UnwrittenVolumes Unnamed { get; init; }
 
     public required StandbyNode Standby { get; init; }
 
@@ -148,7 +149,7 @@ internal sealed class SessionNode(
 
     public MachineReport Machine() => new()
     {
-        Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds },
+        Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds, Unnamed.Report() },
         Volumes = { Data.Stored }, Replaced = { Data.Replaced }, FormerIds = { _formerIds ?? [] },
         Surroundings = Surroundings.Found, EgressRefusals = { dataPlane.Egress.Refusals.Report() },
         DiskIsLow = disks.IsLow, Condition = FindCondition(), UnreachedNodes = { Peers.Unreached },

@@ -12,7 +12,6 @@ internal static class IdleFlags
         ["--timeout"] = "each service has its stop_grace_period",
         ["--rmi"] = "`orc system prune --cluster` removes unused images",
         ["--parallel"] = "the cluster chooses how much it does at once",
-        ["--renew-anon-volumes"] = "`orc compose rm -sv SERVICE` removes anonymous volumes",
         ["--name"] = "the cluster names each run",
         ["--use-aliases"] = "a run gets no traffic",
     };

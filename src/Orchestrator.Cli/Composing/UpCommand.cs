@@ -22,6 +22,8 @@ internal sealed class UpCommand
     private readonly ConsentOptions _consent = new ConsentOptions();
     private readonly Option<bool> _orphans = Flag.Switch("--remove-orphans", "remove the services that the file lacks");
     private readonly Option<bool> _recreate = Flag.Switch("--force-recreate", "replace replicas without a change, too");
+    private readonly Option<bool> _renew = Flag.Switch(
+        "--renew-anon-volumes", "replace the replicas, and move their anonymous volumes to the trash", "-V");
     private readonly Option<bool> _keep = Flag.Switch("--no-recreate", "change no service that exists");
     private readonly Option<string[]> _scale = Flag.Many("--scale", "SERVICE=N", "number of replicas");
     private readonly Option<bool> _detach = Flag.Switch("--detach", "return when the replicas have started", "-d");
@@ -38,7 +40,7 @@ internal sealed class UpCommand
         {
             up._detach, up._wait, up._limit, up._noStart, up._bare, up._times,
         };
-        IdleFlags.AddTo(command, "--timeout -t=", "--no-color", "--renew-anon-volumes -V", "--menu");
+        IdleFlags.AddTo(command, "--timeout -t=", "--no-color", "--menu");
         IdleFlags.Refuse(command,
             "the nodes do not see this machine's files; repeat `up -d` after an edit", "--watch -w");
         IdleFlags.Refuse(
@@ -58,7 +60,7 @@ internal sealed class UpCommand
     {
         _services.AddTo(command);
         _images.AddTo(command);
-        foreach (var option in new Option[] { _orphans, _recreate, _keep, _scale })
+        foreach (var option in new Option[] { _orphans, _recreate, _renew, _keep, _scale })
             command.Add(option);
         _compose.AddTo(command);
         _consent.AddTo(command);
@@ -110,8 +112,8 @@ internal sealed class UpCommand
 
     private ComposeResult ReadFiles(Session session, ParseResult parse)
     {
-        if (parse.GetValue(_recreate) && parse.GetValue(_keep))
-            throw new RefusedException("--force-recreate and --no-recreate cannot be used together", ExitCode.Usage);
+        if (parse.GetValue(_keep) && Array.Find([_recreate, _renew], parse.GetValue) is { } contrary)
+            throw new RefusedException($"{contrary.Name} and --no-recreate cannot be used together", ExitCode.Usage);
         if (parse.GetValue(_limit) is < 0 or > int.MaxValue)
             throw new RefusedException($"--wait-timeout: expected 0 to {int.MaxValue} seconds", ExitCode.Usage);
         IdleFlags.Note(session, parse);
@@ -129,7 +131,8 @@ internal sealed class UpCommand
         var recreated = _services.Named(parse) is [_, ..] named ? [.. named] : chosen;
         return new ApplyScope
         {
-            Services = { chosen.Except(kept) }, Recreated = { parse.GetValue(_recreate) ? recreated : [] },
+            Services = { chosen.Except(kept) }, RenewsVolumes = parse.GetValue(_renew),
+            Recreated = { parse.GetValue(_recreate) || parse.GetValue(_renew) ? recreated : [] },
             RemovesOrphans = parse.GetValue(_orphans), KeepsDigests = true, OnlyCreates = onlyCreates,
             RestartsEnded = !onlyCreates,
         };

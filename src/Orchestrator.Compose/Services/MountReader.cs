@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Validation;
 using Orchestrator.Units;
@@ -9,6 +10,8 @@ namespace Orchestrator.Compose.Services;
 internal static class MountReader
 {
     private const string Short = "[SOURCE:]TARGET[:ro|:rw], where SOURCE is a volume or a path that begins with / or ., and TARGET is absolute";
+
+    private const string SharedUse = "it is for the path of a bind mount, or for a volume on a block device";
 
     private static readonly string[] s_propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"];
 
@@ -92,8 +95,8 @@ internal static class MountReader
             other.RefuseKey($"cannot be used with `type: {type}`; leave it out, or change the type");
         if (mount.Type == MountType.Bind && mount.Source.Length == 0)
             item.Refuse("a bind mount needs a source; add `source:` with a path of the node");
-        if (mount is { Shared: true, Type: not MountType.Bind })
-            item.Refuse($"x-orc-shared cannot be used with `type: {type}`; it is for the path of a bind mount");
+        if (mount is { Shared: true, Type: not MountType.Bind } and not { Type: MountType.Volume, Source.Length: > 0 })
+            item.Refuse($"x-orc-shared cannot be used with `type: {type}`; {SharedUse}");
         if (mount is { NoBackup: true, Type: MountType.Volume, Source.Length: > 0 })
             item.Refuse($"x-orc-backup belongs to the volume; move it to `volumes: {mount.Source}:` at the top level");
         if (mount.Type == MountType.Tmpfs && mount.Source.Length > 0)
@@ -178,6 +181,8 @@ internal static class MountReader
         (mount.Ephemeral, mount.Standby, mount.NoBackup) = (volume.Ephemeral, volume.Standby, volume.NoBackup);
         mount.DriverOptions.Add(volume.DriverOptions);
         mount.VolumeId = volume.Id;
+        if (mount.Shared && mount.KindOf() != MountKind.RemoteVolume)
+            item.Refuse($"x-orc-shared cannot be used with the volume {mount.Source}; {SharedUse}");
         if (volume.ExternalName.Length > 0)
             (mount.Source, mount.External) = (volume.ExternalName, true);
     });

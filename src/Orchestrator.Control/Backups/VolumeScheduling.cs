@@ -54,6 +54,10 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         if (covering is not null)
             await RefuseDeletionAsync(covering, schedule.Record.Plan, cancellation);
         var (saved, runs) = (new SavedData(store.State, schedule), work.Get<VolumeBackupRuns>());
+        if (saved.FindHiddenPart(schedule) is { } hidden)
+            throw Refusals.Precondition(
+                $"a backup of volume {schedule.Volume} would miss the files of the anonymous volume {hidden.Name}, "
+                + "which is mounted within it; schedule that volume first");
         var group = saved.GroupOf(schedule);
         using var reservation = runs.Reserve(group);
         var reports = await runs.MakeAsync(group, isFirst: true, cancellation);

@@ -5,14 +5,13 @@ using Orchestrator.Model;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Nodes;
 
 /// <summary>Answers what the loss or the drain of machines would do.</summary>
 internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, Leader leader)
 {
-    private const int MaxNames = 1000, MaxSurveyed = 200;
+    private const int MaxNames = 1000;
     private const long MaxDeadlineMs = 31_536_000_000;
 
     public async Task<Forecast> LoseAsync(ForecastLossRequest request, CancellationToken cancellation)
@@ -30,8 +29,6 @@ internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, 
             throw Refusals.Invalid($"the deadline is {request.DeadlineMs} ms; it must be 0 or more");
         var (state, facts) = await ReadAsync(cancellation);
         var nodes = request.Nodes.Select(name => Lookup.Node(state, name)).DistinctBy(node => node.Id).ToList();
-        var unchanged = await Task.WhenAll(nodes.Select(node => FindUnchangedAsync(state, node, cancellation)));
-        facts = facts with { UnchangedPaths = [.. unchanged.SelectMany(each => each)] };
         long? deadlineMs = request.HasDeadlineMs ? Math.Min(request.DeadlineMs, MaxDeadlineMs) : null;
         var forecast = new Forecaster(state, facts).Drain(nodes, deadlineMs, request.MovesVolumes);
         // The findings of a drain are about the data that it leaves behind.
@@ -57,18 +54,6 @@ internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, 
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
         return (state, work.Get<ForecastLoop>().ReadFacts(state));
-    }
-
-    // The state learns of an unchanged directory only when its replica has ended.
-    private async Task<IEnumerable<(string NodeId, string Path)>> FindUnchangedAsync(
-        ClusterState state, Node node, CancellationToken cancellation)
-    {
-        var paths = state.ReplicasOn(node.Id).All.Values.Where(replica => replica.IsLive())
-            .SelectMany(replica => BoundDirectories.MountedBy(replica.Spec)).Distinct().Take(MaxSurveyed).ToList();
-        if (paths.Count == 0 || proposals.Gate.AskNode is not { } ask)
-            return [];
-        var surveys = await ask(node, Surveys.RequestFor(state, node, paths), cancellation);
-        return surveys.Where(survey => survey.Value.IsUnchanged).Select(survey => (node.Id, survey.Key));
     }
 
     private async Task CheckAsync(List<Node> nodes, Consent consent, Forecast forecast, CancellationToken cancellation)

@@ -13,7 +13,10 @@ internal sealed record VolumeMove(Volume Volume, VolumeCopy Copy, Node From, Nod
     public static VolumeMove Plan(ClusterState state, string name, Node from, Node to)
     {
         var (volume, copy, _) = VolumeLookup.Copy(state, name, from.Id);
-        if (volume.Copies.Any(each => each.NodeId == to.Id && !each.LeftBehind))
+        if (copy.Kind == PathKind.PathDevice)
+            throw Refusals.Precondition($"volume {volume.Name} is on a block device, which cannot move; if "
+                + $"{to.Hostname} shares that device, add x-orc-shared to the mount");
+        if (volume.On(to.Id) is { LeftBehind: false } other && !volume.IsStale(other))
             throw Refusals.Precondition($"volume {volume.Name} has other files on {to.Hostname}; if no service needs "
                 + $"them, run `orc volume rm --force {volume.Name} --node {to.Hostname}`");
         if (to is not { Status: NodeStatus.NodeReady, Availability: Availability.Active })

@@ -1,3 +1,4 @@
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -20,6 +21,9 @@ internal sealed class VolumeMover(LeaderWork work, VolumeProposals changes)
     {
         foreach (var (move, _) in moves)
             move.CheckSource(State);
+        foreach (var (move, _) in moves.Where(each => each.Move.Volume.On(each.Move.To.Id) is { LeftBehind: false }))
+            if (await RemoveOldAsync(move.Volume.Name, move.To) is { Length: > 0 } left)
+                throw Refusals.Precondition(left);
         var all = new VolumeSwitch(work, changes)
         {
             IsParallel = moves.DistinctBy(each => each.Progress).Count() == moves.Count,

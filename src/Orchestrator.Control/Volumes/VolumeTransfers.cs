@@ -149,7 +149,6 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             await responses.WriteAsync(new VolumeProgress { Warning = warning }, cancellation);
     }
 
-    // The replicas that follow the volume may leave other ones behind, which have no name.
     private static Operation[] TrialOfMove(string volume, Node from, Node to)
     {
         var hold = new HoldVolume { Name = volume, NodeId = from.Id, Reason = "is being moved", Stop = true };

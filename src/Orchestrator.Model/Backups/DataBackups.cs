@@ -45,7 +45,7 @@ public static class DataBackups
         BackupGap.Unused => "no service uses it",
         BackupGap.Shared => "all nodes share it, so save it on its file server",
         BackupGap.BlockDevice => "it is a block device; mount its directory by its path instead",
-        BackupGap.Ephemeral => "x-orc-ephemeral calls it dispensable",
+        BackupGap.Ephemeral => "it is ephemeral",
         BackupGap.Placeholder => "its name differs for each node or replica",
         _ => "it has no schedule",
     };

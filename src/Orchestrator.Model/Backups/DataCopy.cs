@@ -1,3 +1,4 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Backups;
@@ -17,8 +18,9 @@ public sealed record DataCopy(Volume Volume, VolumeCopy Copy, string Hostname)
     public BackupGap Exemption =>
         PreviewNames.IsPreview(Volume.Stack) ? BackupGap.Preview
         : IsLeftOut ? BackupGap.LeftOut
-        : Copy.Kind == PathKind.PathChangedFile ? BackupGap.SingleFile
+        : Copy.Kind == PathKind.PathChangedFile && DataPaths.IsPath(Volume.Name) ? BackupGap.SingleFile
         : Mounts.Count == 0 ? BackupGap.Unused
+        : Mounts.All(mount => mount.TieOf(Volume.Name) == DataTie.Ephemeral) ? BackupGap.Ephemeral
         : BackupGap.None;
 
     /// <summary>The name for commands. It has the node only if the volume has several copies.</summary>

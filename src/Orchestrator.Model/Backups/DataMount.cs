@@ -7,6 +7,13 @@ namespace Orchestrator.Model.Backups;
 /// <summary>A mount by which a slot sees some data.</summary>
 internal sealed record DataMount(Service Service, int Slot, bool Writes, bool IsLeftOut)
 {
+    public DataTie TieOf(string volume) => DataTies.Of(Service.Stack, Service.Spec, Slot, volume);
+
+    /// <summary>Returns whether the slot mounts an anonymous volume with data within the outer volume.</summary>
+    public bool HasWithin(string outer, string unnamed) => MountedData.Of(Service.Stack, Service.Spec, Slot)
+        .Any(data => data.Volume == outer && DataTies.FindHiddenPart(Service.Spec, data.Target) is { } path
+            && outer != unnamed && VolumeNames.OfSlot(Service.Stack, Service.Name, Slot, path) == unnamed);
+
     /// <summary>Returns the present mounts of a volume by the slots that have used this copy. The data of a run
     /// belongs to its job.</summary>
     public static IEnumerable<DataMount> Of(ClusterState state, string volume, VolumeCopy copy) =>

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Backups;
 
@@ -60,6 +61,11 @@ public sealed class SavedData
         : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
             && other is not ({ Schedule.OfCluster: true } or { Schedule: null, Exemption: not BackupGap.None }));
 
+    /// <summary>Returns an anonymous volume that is mounted within the schedule's data, and has no backups.</summary>
+    public DataCopy? FindHiddenPart(VolumeSchedule schedule) => Find(schedule) is not { } data ? null
+        : ApartFrom(schedule).Find(other => other.Schedule is null && other.Copy.IsOnlyHere()
+            && data.Mounts.Any(mount => mount.HasWithin(data.Volume.Name, other.Volume.Name)));
+
     /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
     public bool Rests(VolumeSchedule schedule)
     {
@@ -88,7 +94,8 @@ public sealed class SavedData
     private IEnumerable<DataCopy> CopiesOf(Volume volume)
     {
         var used = volume.Copies.Where(copy => !copy.LeftBehind).ToList();
-        foreach (var copy in used.Where(copy => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile))
+        foreach (var copy in used.Where(copy => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile
+            || (copy.Kind == PathKind.PathUnchangedFile && !DataPaths.IsPath(volume.Name))))
         {
             var hostname = _state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? copy.RemovedNode;
             var schedule = _schedules[volume.Name].OrderBy(each => each.OfCluster)

@@ -35,7 +35,6 @@ public static class ChangeFindings
                 : new DemandPlan(before, after, demand.Stack).ListFindings(),
             .. change.Operations.Select(operation => OfScale(before, operation.ScaleService)).OfType<ChangeFinding>(),
             .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
-            .. new UnnamedChecks(before, after, facts).Find(records),
             .. UntiedChecks.OfMoves(before, after, facts), .. ReadPathChecks.Of(before, after),
             .. MemberChecks.Of(before, after),
         ];

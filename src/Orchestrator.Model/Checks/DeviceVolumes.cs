@@ -5,8 +5,7 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Checks volumes with <c>driver_opts</c>. The cluster keeps no record of a block device, because it cannot
-/// tell whether several nodes share it.</summary>
+/// <summary>Checks volumes with <c>driver_opts</c>.</summary>
 public static class DeviceVolumes
 {
     public static IEnumerable<ChangeFinding> Warnings(StackSpec stack) =>
@@ -15,9 +14,8 @@ public static class DeviceVolumes
         where spec.Mode != ServiceMode.Global && !mount.ReadOnly && mount.KindOf() == MountKind.BlockDevice
         select new ChangeFinding(
             FindingKind.Volumes, mount.Source,
-            $"service {spec.Name}: volume {mount.Source} has driver_opts, so it gets no backups, and its replicas can "
-            + "start on another node without its data",
-            "unless all nodes share it, mount its directory by its path");
+            $"service {spec.Name}: volume {mount.Source} has driver_opts, so it gets no backups, and cannot move",
+            "for both, mount the device on its node, and use its path");
 
     /// <summary>A node refuses such a mount only after the old replica has stopped.</summary>
     public static IEnumerable<ChangeFinding> Errors(ClusterState state, StackSpec stack) =>

@@ -31,7 +31,7 @@ public static class OpenQuestions
         from stack in state.Stacks.Values
         from question in stack.Questions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
-        let shown = OfAnonymousVolume(state, service, question) ?? OfSharedPath(state, service, question)
+        let shown = OfSharedPath(state, service, question)
             ?? OfUnsetVariable(stack, question) ?? OfDeletedFiles(question, nowMs)
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, service, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs) ?? OfSharedAddress(state, stack, question)
@@ -48,20 +48,6 @@ public static class OpenQuestions
         Id = finding.Id, Kind = finding.Kind.Name, Service = finding.Service, Subject = finding.Subject,
         NodeId = finding.NodeId, AtMs = nowMs,
     };
-
-    private static Finding? OfAnonymousVolume(ClusterState state, Service? service, OpenQuestion question)
-    {
-        if (question.Kind != FindingKind.AnonymousVolume.Name || service is null
-            || state.Volumes.GetValueOrDefault(question.Subject)?.On(question.NodeId) is not { } copy
-            || VolumeNames.Users(state.ReplicasOn(question.NodeId), question.Subject).Any())
-            return null;
-        return new Finding
-        {
-            Problem = $"{service.Id} has left its files in volume {question.Subject} on "
-                + FindingText.HostnameOf(state, copy),
-            Remedy = "save them with orc volume snapshot, or remove them with orc volume prune --cluster",
-        };
-    }
 
     private static Finding? OfSharedPath(ClusterState state, Service? service, OpenQuestion question)
     {

@@ -71,10 +71,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind GeneratedSecret = Note(
         "generated-secret", "A secret with `x-orc-generate` takes or ignores the value of its variable.");
 
-    public static readonly FindingKind AnonymousVolume = Question(
-        "anonymous-volume", RiskKind.OtherData,
-        "A drain, a constraint or a move lets a replica start away from its anonymous volume.");
-
     public static readonly FindingKind SharedPath = Question(
         "shared-path", RiskKind.SecondWriter,
         "A service writes to a path to which a different service of another stack writes.");
@@ -148,8 +144,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "`orc compose down -v` or `rm -v` removes volumes. Their files stay for a day.");
 
     public static readonly FindingKind OtherData = Risk(
-        "other-data", RiskKind.OtherData,
-        "A mount gets other, older or empty data, or a database starts away from its anonymous volume.");
+        "other-data", RiskKind.OtherData, "A mount gets other, older or empty data.");
 
     public static readonly FindingKind SecondWriter = Risk(
         "second-writer", RiskKind.SecondWriter,

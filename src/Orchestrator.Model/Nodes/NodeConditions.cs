@@ -46,10 +46,10 @@ public sealed class NodeConditions(ClusterState state, IReadOnlyDictionary<strin
         condition?.Kind is NodeConditionKind.NodeBroken or NodeConditionKind.NodeIsolated;
 
     // A broken disk can keep a replica from ending, and a volume from reaching its standby.
-    private static bool WouldGainFromLoss(Replica replica) => replica.IsLive()
+    private bool WouldGainFromLoss(Replica replica) => replica.IsLive()
         && (replica.Desired != DesiredState.DesiredRunning || replica.Spec.HasStandby()
             || (replica.Spec.Mode != ServiceMode.Global && !replica.OneAttempt
-                && !VolumeNames.Tying(replica.Stack, replica.Spec, replica.Slot).Any()));
+                && !VolumeNames.AwaitedBy(state, replica).Any()));
 
     private NodeCondition? Find(Node node)
     {

@@ -45,43 +45,20 @@ internal sealed class VolumePlaces(ClusterState state)
         if (doubts.FirstOrDefault(doubt => doubt is not null) is { } obstacle)
             return ([], Explanation.NoNode(obstacle.ToString()));
         var found = wanted.Only is { } node ? PlaceOn(scheduler, service, spec, slot, node)
-            : PlaceWith(scheduler, wanted, spec, homeId, bound, []);
-        if (found.Placed.Count == 0 && PlaceAway(scheduler, wanted, spec, bound) is [_, ..] away)
-            found = (away, null);
+            : PlaceWith(scheduler, wanted, spec, homeId, bound);
         foreach (var placed in found.Placed)
             Take(service, spec, slot, placed.Id);
         return found;
     }
 
-    // A slot leaves an unchanged directory for a node that has one, and follows the services that have left it first.
-    private IReadOnlyList<Node> PlaceAway(Scheduler scheduler, Wanted wanted, ServiceSpec spec, List<Bound> bound)
-    {
-        var service = wanted.Service;
-        var (staying, filters) = (new List<Bound>(), new List<Filter>());
-        foreach (var each in bound)
-        {
-            var holders = BoundDirectories.FindHolders(state, service.Stack, spec, each.Volume);
-            if (holders.Count == 0 || !each.Copies.TrueForAll(copy => copy is { IsUnchanged: true, Held: "" }))
-            {
-                staying.Add(each);
-                continue;
-            }
-            filters.Add(new Filter($"had no {each.Volume} at the last apply", c => holders.Contains(c.Node.Id)));
-            if (Current(each.Volume).FindAll(copy => !copy.IsUnchanged && !copy.IsOf(service.Id)
-                && copy.Users.Count > 0 && Allows(service, copy)) is [_, ..] partners)
-                staying.Add(new Bound(each.Volume, partners));
-        }
-        return filters.Count == 0 ? [] : PlaceWith(scheduler, wanted, spec, null, staying, filters).Placed;
-    }
-
     // A path that the replica only reads is a demand for as long as a node with it has room.
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceWith(
-        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Bound> bound, List<Filter> more)
+        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Bound> bound)
     {
         var (service, slot) = (wanted.Service, wanted.Replica.Slot);
         (IReadOnlyList<Node> Placed, Explanation? Why) Try(Func<DataHolders, bool> isDemand)
         {
-            List<Filter> filters = [.. Avoided(service, spec, slot, bound, isDemand), .. more];
+            List<Filter> filters = [.. Avoided(service, spec, slot, bound, isDemand)];
             return bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, filters)
                 : PlaceBeside(scheduler, service.Id, spec, bound, filters);
         }
@@ -190,19 +167,17 @@ internal sealed class VolumePlaces(ClusterState state)
             return bound;
         var others = Joined(service, spec, slot).Concat(NewGroup(service, spec, slot)?.Volumes ?? []);
         // The volumes of other services count only if the replica can reach them. Otherwise it would wait for ever.
-        foreach (var volume in others.Except(Own(service, spec, slot)).Where(v => !IsShared(v)))
+        foreach (var volume in others.Except(Own(service, spec, slot)).Where(v => !IsShared(v) && !IsLostCache(v)))
             if (Current(volume).FindAll(copy => Allows(service, copy)
                 && bound.TrueForAll(b => b.Copies.Exists(c => c.NodeId == copy.NodeId))) is [_, ..] copies)
                 bound.Add(new(volume, copies));
-        return bound.Count > 0 ? bound
-            : [.. Unnamed(service, spec, slot).Where(each => IsWorthWaitingFor(service, slot, each.Copies[0]))];
+        return bound;
     }
 
-    // Neither a sleep nor a reboot may cost a service the files in its volumes without a name.
-    private bool IsWorthWaitingFor(Service service, int slot, VolumeCopy copy) => copy.Filled
-        && state.Nodes.GetValueOrDefault(copy.NodeId) is { Availability: Availability.Active } node
-        && ((service.IsWaking() && IsReady(copy)) || state.NowMs < node.FindEndOfReboot())
-        && copy.NodeId == UseRecords.FindUnnamed(state, service, slot)?.NodeId && Allows(service, copy);
+    // The owner of such a volume starts elsewhere, and its partners must be able to follow.
+    private bool IsLostCache(string volume) => VolumeNames.IsOfSlot(volume) && Current(volume) is [var copy]
+        && copy.Users is [var user] && state.Services.GetValueOrDefault(user.ServiceId) is { } owner
+        && IsGivenUp(volume, copy, owner, owner.Spec, user.Slot);
 
     /// <summary>Returns the group of the replica's volumes if one of them does not exist yet.</summary>
     private VolumeGroup? NewGroup(Service service, ServiceSpec spec, int slot) =>
@@ -210,7 +185,9 @@ internal sealed class VolumePlaces(ClusterState state)
         && volumes.Exists(volume => Current(volume).Count == 0) ? VolumeGroup.Of(state, service, volumes, slot) : null;
 
     private List<VolumeCopy> Current(string volume) =>
-        [.. Find(volume)?.Copies.Where(c => !c.LeftBehind && !c.IsSpare()) ?? []];
+        [.. Find(volume)?.Copies.Where(c => !c.LeftBehind && !c.IsSpare() && !IsStale(volume, c)) ?? []];
+
+    private bool IsStale(string volume, VolumeCopy copy) => Find(volume)!.IsStale(copy);
 
     private bool IsShared(string volume) => Current(volume).Exists(copy => !copy.IsOnlyHere());
 
@@ -222,7 +199,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private List<VolumeCopy>? CopiesFor(string volume, Service service, ServiceSpec spec, int slot)
     {
         if (Find(volume)?.Of(service.Id, slot) is { } own)
-            return own.IsOnlyHere() ? [own] : null;
+            return own.IsOnlyHere() && !IsGivenUp(volume, own, service, spec, slot) ? [own] : null;
         // A volume with a standby exists only once, so all slots share it.
         if (spec.HasStandby() && !DataPaths.IsPath(volume) && Current(volume) is [_, ..] common)
             return common.FindAll(c => c.Users.Count > 0) is [_, ..] used ? used : common;
@@ -238,6 +215,10 @@ internal sealed class VolumePlaces(ClusterState state)
         return free.FindAll(c => Allows(service, c)) is [_, ..] allowed
             ? UseRecords.ChooseLatest(state, allowed, slot) : free;
     }
+
+    private bool IsGivenUp(string volume, VolumeCopy copy, Service service, ServiceSpec spec, int slot) =>
+        DataTies.IsLost(state.Nodes.GetValueOrDefault(copy.NodeId), state.NowMs)
+        && DataTies.Of(service.Stack, spec, slot, volume) == DataTie.Follows;
 
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceOn(
         Scheduler scheduler, Service service, ServiceSpec spec, int slot, Node node) =>
@@ -327,7 +308,8 @@ internal sealed class VolumePlaces(ClusterState state)
 
     // `orc volume move` copies only directories.
     private static string? AdviceForFile(Bound bound, IReadOnlyList<Filter?> refusals) =>
-        bound.Copies[0].Kind == PathKind.PathChangedFile && refusals.Contains(Filter.NotDrained)
+        bound.Copies[0].Kind == PathKind.PathChangedFile && DataPaths.IsPath(bound.Volume)
+        && refusals.Contains(Filter.NotDrained)
             ? $"; activate the node, or copy the file to the others and run `orc volume rm --force {bound.Volume}`"
             : null;
 
@@ -346,7 +328,8 @@ internal sealed class VolumePlaces(ClusterState state)
         RestoreAdvice.For(state, Find(bound.Volume)!, bound.Copies[0], target);
 
     private string WayOut(Bound bound, IReadOnlyList<Filter?> refusals) =>
-        refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
+        bound.Copies[0].Kind == PathKind.PathDevice ? "; if all nodes share its device, add x-orc-shared to the mount"
+        : refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
         : !refusals.All(r => r == Filter.Ready) ? ""
         : state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true
             || RestoreAdvice.HasSeveral(Find(bound.Volume)!)

@@ -16,7 +16,4 @@ public sealed record ForecastFacts(long NowMs, SilenceLimits Limits, StandbyFact
 
     /// <summary>The Raft addresses of the servers that are away already.</summary>
     public IReadOnlyList<string> UnreachableServers { get; init; } = [];
-
-    /// <summary>The directories of bound volumes in which their nodes have found no change.</summary>
-    public IReadOnlyList<(string NodeId, string Path)> UnchangedPaths { get; init; } = [];
 }

@@ -1,5 +1,4 @@
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Planning;
 
@@ -76,13 +75,6 @@ internal sealed class ImaginedAgents(ForecastFacts facts, Departure departure)
         Health = replica.Observed.Health == Health.None ? Health.None : Health.Healthy,
     };
 
-    private Observed Stop(Replica replica, long nowMs) => new Observed(replica.Observed)
-    {
-        State = ReplicaState.Shutdown, FinishedMs = nowMs,
-        UnchangedPaths =
-        {
-            BoundDirectories.MountedBy(replica.Spec)
-                .Where(path => facts.UnchangedPaths.Contains((replica.NodeId, path))),
-        },
-    };
+    private static Observed Stop(Replica replica, long nowMs) =>
+        new Observed(replica.Observed) { State = ReplicaState.Shutdown, FinishedMs = nowMs };
 }

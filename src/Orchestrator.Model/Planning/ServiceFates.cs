@@ -89,7 +89,7 @@ internal sealed class ServiceFates(RunningSlots before, RunningSlots after)
             .Select(next => after.Cluster.State.Nodes[next.NodeId].Hostname).Distinct().Order(StringComparer.Ordinal));
         if (left.SelectMany(FindFilesLeft).FirstOrDefault() is { } volume)
             (fate.Reason, fate.Remedy) = ($"it begins without the files of the anonymous volume {volume}",
-                Departure.IsDrain ? "to keep them, add --move-volumes" : "if they matter, keep them in a named volume");
+                "if they matter, keep them in a named volume");
         else if (!Departure.IsDrain && left.Find(replica => replica.Spec.IsFenced()) is { } fenced)
             fate.Reason = $"it must not run twice, so it takes {Amount.Time(StableIdentity.GoneAfterMs(fenced.Spec))}";
     }
@@ -97,7 +97,8 @@ internal sealed class ServiceFates(RunningSlots before, RunningSlots after)
     private IEnumerable<string> FindFilesLeft(Replica replica) =>
         VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Where(name => Departure.Takes(replica)
             && VolumeNames.IsOfSlot(name)
-            && after.Cluster.State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false });
+            && after.Cluster.State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
+                is { LeftBehind: false, Kind: not PathKind.PathUnchangedFile });
 
     private bool HasLeft(Replica replica) => Departure.Takes(replica)
         || after.Cluster.State.Replicas.GetValueOrDefault(replica.Id)?.WhyWaiting() == ReplicaReason.Preempted;

@@ -53,8 +53,9 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
         QuorumForecast.Remedy);
 
     private string? FindTie(Replica replica) => !Departure.Takes(replica) ? null
-        : VolumeNames.Tying(replica.Stack, replica.Spec, replica.Slot).FirstOrDefault(name =>
-            State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false, IsUnchanged: false } copy
+        : !Departure.IsDrain ? VolumeNames.AwaitedBy(State, replica).FirstOrDefault()
+        : VolumeNames.Tying(replica.Stack, PlacementRules.For(service, replica), replica.Slot).FirstOrDefault(name =>
+            State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false } copy
             && copy.IsOnlyHere());
 
     private StandbyGroup? FindGroup(string volume) =>
@@ -69,6 +70,9 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
         if (FindGroup(volume) is { } group)
             return OfStandby(volume, group);
         var remedy = DataPaths.IsPath(volume) ? "keep the files in a named volume with x-orc-standby, or back them up"
+            : State.Volumes[volume].IsUnnamed() ? "give it a name and x-orc-standby, or mount a tmpfs if it is a cache"
+            : State.Volumes[volume].On(node.Id)!.Kind == PathKind.PathDevice
+                ? "if all nodes share its device, add x-orc-shared to the mount"
             : service.Spec.HasStandby() ? "add a worker that can be its standby; `orc volume ls` says what is missing"
             : "give the volume x-orc-standby with max_loss, or back it up";
         return new WaitCause($"volume {volume} is on {node.Hostname}, and has no standby", remedy);

@@ -10,8 +10,7 @@ public static class FoundHolders
     /// <summary>Returns the paths and the volumes about which the nodes must be asked.</summary>
     public static IEnumerable<string> NamesOf(ClusterState state, StackSpec stack) =>
         stack.Services.SelectMany(HeldData.MountedBy)
-            .Distinct(StringComparer.Ordinal).Where(name => !HeldData.IsRecorded(state, name))
-            .Union(BoundOf(stack));
+            .Distinct(StringComparer.Ordinal).Where(name => !HeldData.IsRecorded(state, name));
 
     public static HolderList Of(ClusterState state, StackSpec stack, NodeAnswers answers)
     {
@@ -23,12 +22,8 @@ public static class FoundHolders
             .Any(node => !Has(node, path) && (answers.HasAnswered(node) || earlier.Contains(path)));
         var found = from name in NamesOf(state, stack)
                     let nodes = state.Nodes.Values.Where(node => Has(node, name)).Select(node => node.Id).ToList()
-                    where nodes.Count > 0 && (!DataPaths.IsPath(name) || IsRare(name)
-                        || BoundOf(stack).Contains(name))
+                    where nodes.Count > 0 && (!DataPaths.IsPath(name) || IsRare(name))
                     select new DataHolders { Name = name, NodeIds = { nodes } };
         return new HolderList { Data = { found } };
     }
-
-    private static IEnumerable<string> BoundOf(StackSpec stack) =>
-        stack.Services.SelectMany(BoundDirectories.MountedBy);
 }

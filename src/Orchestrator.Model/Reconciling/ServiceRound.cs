@@ -464,12 +464,13 @@ internal sealed partial class ServiceRound(
     private bool RunsAlone(SlotView view) => service.Run is not null || service.Spec.IsFenced()
         || view.Up.Concat(view.Going).Any(r => r.Spec.IsFenced()) || MayChangeFile(view);
 
-    // A program may write its single file while it stops, and the file then ties the slot to its node. So the place of
-    // the successor is known only after that. `x-orc-volume-overlap` allows an overlap for updates, but not for moves.
+    // A program may write its single file or its anonymous volume while it stops, and that ties the slot to its node.
+    // So the place of the successor is known only afterwards. `x-orc-volume-overlap` allows an overlap for updates,
+    // but not for moves.
     private bool MayChangeFile(SlotView view) => view.Up.Concat(view.Going).Any(replica => replica.IsPlaced()
-        && replica.Spec.Container is { Mounts.Count: > 0 } && (!replica.Spec.VolumeOverlap || _moves.MustLeave(replica))
-        && DataPaths.Written(replica.Stack, replica.Spec, replica.Slot).Any(path =>
-            round.State.Volumes.GetValueOrDefault(path)?.On(replica.NodeId)?.Kind == PathKind.PathUnchangedFile));
+        && replica.Spec.WritesData() && (!replica.Spec.VolumeOverlap || _moves.MustLeave(replica))
+        && VolumeNames.Tying(replica.Stack, PlacementRules.For(service, replica), replica.Slot).Any(name =>
+            round.State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)?.Kind == PathKind.PathUnchangedFile));
 
     // Returns whether another slot of the service is moving to another node. If the old replica of a slot must stop
     // before the new one starts, slots move one after the other.

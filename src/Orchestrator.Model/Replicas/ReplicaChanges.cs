@@ -123,7 +123,6 @@ internal static class ReplicaChanges
         draft.Put(next);
         VolumeChanges.Observed(draft, next);
         PathFindings.Observed(draft, next);
-        BoundDirectories.Observed(draft, next);
         NetworkShares.Observed(draft, next);
         return null;
     }

@@ -45,11 +45,8 @@ public static class ObservedCheck
         next.ChangedFiles.Clear();
         next.UnchangedPaths.Clear();
         if (state.Replicas.TryGetValue(report.ReplicaId, out var replica))
-        {
-            next.ChangedFiles.Add(DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)
+            next.ChangedFiles.Add(VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot)
                 .Intersect(observed.ChangedFiles, StringComparer.Ordinal));
-            next.UnchangedPaths.Add(BoundDirectories.MountedBy(replica.Spec).Intersect(observed.UnchangedPaths));
-        }
         return new() { ReplicaId = report.ReplicaId, Observed = next };
     }
 

@@ -126,7 +126,7 @@ public static class DataPaths
             return mount.Ephemeral ? MountKind.Ephemeral : MountKind.Volume;
         if (DeviceOf(mount) is { } path)
             return MayHoldData(path) ? MountKind.BoundVolume : MountKind.OfMachine;
-        return mount.DriverOptions.GetValueOrDefault("device") is ['/', not '/', ..]
+        return mount.DriverOptions.GetValueOrDefault("device") is ['/', not '/', ..] && !mount.Shared
             ? MountKind.BlockDevice : MountKind.RemoteVolume;
     }
 

@@ -21,10 +21,10 @@ public enum MountKind
     /// <summary>A path that all nodes have, as its file says.</summary>
     SharedPath,
 
-    /// <summary>A volume that each node mounts from a file server.</summary>
+    /// <summary>A volume that each node mounts from a file server, or from a block device that all share.</summary>
     RemoteVolume,
 
-    /// <summary>A volume on a block device. The cluster cannot tell whether several nodes share that.</summary>
+    /// <summary>A volume on a block device of one node.</summary>
     BlockDevice,
 
     /// <summary>A volume whose files are dispensable, as its file says.</summary>

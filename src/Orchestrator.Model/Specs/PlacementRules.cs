@@ -15,6 +15,8 @@ internal static class PlacementRules
         var spec = version.Clone();
         Clear(spec);
         spec.MergeFrom(Of(service.Spec));
+        // The number of replicas decides whether an anonymous volume ties its slot.
+        (spec.Replicas, spec.Autoscale) = (service.Spec.Replicas, service.Spec.Autoscale);
         return spec;
     }
 

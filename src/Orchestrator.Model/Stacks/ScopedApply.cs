@@ -27,6 +27,12 @@ public sealed class ScopedApply(ClusterState state, StackSpec file, ApplyScope s
     public IReadOnlyList<string> Unstarted =>
         [.. Kept.Keys, .. scope.OnlyCreates ? Chosen.Select(service => service.Name) : []];
 
+    /// <summary>The operations that give the recreated services new anonymous volumes, if the scope asks for that.
+    /// </summary>
+    public IEnumerable<Operation> Renewals =>
+        from name in scope.RenewsVolumes ? scope.Recreated : []
+        select new Operation { RenewVolumes = new RenewVolumes { ServiceId = ServiceIds.Of(file.Name, name) } };
+
     private StackSpec Present => field ??= PresentStacks.Of(state, file.Name);
 
     private List<ServiceSpec> Chosen => field ??=

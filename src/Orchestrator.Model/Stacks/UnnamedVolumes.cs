@@ -1,7 +1,9 @@
+using Orchestrator.Model.Volumes;
+
 namespace Orchestrator.Model.Stacks;
 
-/// <summary>Volumes that have no name in the compose file. Each slot of the service, such as db.1, keeps its own volume
-/// on the node where it was created.</summary>
+/// <summary>Volumes that have no name in the compose file. Each slot of the service, such as db.1, keeps its own volume.
+/// </summary>
 public static class UnnamedVolumes
 {
     // Limits the unnamed volumes, because an image may declare any number, and each needs a record for every slot.
@@ -11,7 +13,7 @@ public static class UnnamedVolumes
     public static IEnumerable<string> Targets(ServiceSpec service) => service.Container.Mounts.Select(m => m.Target).Concat(service.Container.Secrets.Select(s => s.Target));
 
     /// <summary>Sets the unnamed volumes of a service before its spec is applied. Returns a warning for each volume
-    /// that only the image declares, because its data stays behind when a replica moves to another node.</summary>
+    /// that only the image declares, if the number of replicas makes it ephemeral.</summary>
     /// <param name="service">A service of the spec.</param>
     /// <param name="declared">Paths that the image declares as volumes, except those at which the compose file mounts
     /// something.</param>
@@ -23,9 +25,9 @@ public static class UnnamedVolumes
         if (service.Job is not null)
             return [];
         service.Container.UnnamedVolumes.AddRange(ofFile.Concat(ofImage).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
-        return ofImage.ConvertAll(path =>
+        return ofImage.FindAll(path => DataTies.IsEphemeralByNumber(service, path)).ConvertAll(path =>
             $"service {service.Name}: image {service.Container.Image} stores data in {path}, for which the file has no "
-            + $"volume, so a replica that moves to another node loses the data; add \"{NameOf(path)}:{path}\" to the "
+            + $"volume, so each replica has other files, and loses them in a move; add \"{NameOf(path)}:{path}\" to the "
             + $"service's `volumes`, and {NameOf(path)}: to `volumes` at the top level");
     }
 

@@ -30,7 +30,7 @@ public static class StandbyRules
     public static IEnumerable<string> Errors(StackSpec stack, ClusterState state) =>
         from service in stack.Services
         from mount in service.Container.Mounts
-        let error = Error(stack.Name, service, mount)
+        let error = Error(stack.Name, service, mount) ?? HiddenPartError(service, mount)
             ?? (mount.Standby is null ? null : MachineError(state, VolumeNames.OfSlot(stack.Name, service, mount, 1)!))
         where error is not null
         select $"service {service.Name}: {error}";
@@ -56,6 +56,12 @@ public static class StandbyRules
             if (VolumeNames.MountsOf(stack, service, 1, name).Any() && Used(state, name) is [{ Standby: null }])
                 yield return $"it stays down while its node copies volume {name} into the pool, which happens once";
     }
+
+    // Only the leader knows the volumes of the image.
+    private static string? HiddenPartError(ServiceSpec service, MountSpec mount) =>
+        mount.Standby is null || DataTies.FindHiddenPart(service, mount.Target) is not { } path ? null
+            : $"x-orc-standby of volume {mount.Source} would miss the files in {path}, because an anonymous volume "
+                + "has them; mount the volume at that path, or another one with a standby";
 
     private static string? MountError(string stack, ServiceSpec service, MountSpec mount) =>
         mount.Ephemeral ? "excludes x-orc-ephemeral"

@@ -26,7 +26,7 @@ public static class NodeDataOrders
     public static Dictionary<string, DataIdentity> IdentitiesOf(ClusterState state, Replica replica) =>
         (from name in VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Distinct(StringComparer.Ordinal)
          let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
-         where copy is { Identity: not null, LeftBehind: false } && replica.IsLive()
+         where copy is { Identity: not null, LeftBehind: false, Kind: not PathKind.PathDevice } && replica.IsLive()
          select (name, copy.Identity)).ToDictionary(StringComparer.Ordinal);
 
     public static bool MayBeLast(ClusterState state, ReplacedFiles files) =>

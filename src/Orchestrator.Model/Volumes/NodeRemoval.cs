@@ -19,14 +19,15 @@ public static class NodeRemoval
     ];
 
     /// <summary>Returns the reason why the node must stay unless the user insists, or null if there is none. The
-    /// operations check the volumes that the node has itself.</summary>
+    /// operations check the named volumes that the node has itself.</summary>
     public static string? Obstacle(ClusterState state, Node node)
     {
         if (LastCopies(state, node.Id).ToList() is not [var first, .. var rest])
-            return null;
+            return Kept(state, node, force: true).Any(volume => IsAwaited(state, volume, volume.On(node.Id)!))
+                ? $"node {node.Hostname} has the only files of volume {string.Join(", ", OwnData(state, node))}; "
+                    + "a drain moves them away" : null;
         // A user who insists after this refusal sees no other one, so it names all that the node takes along.
-        var own = Kept(state, node, force: true).Where(volume => !volume.On(node.Id)!.LeftBehind);
-        var others = rest.Select(obstacle => obstacle.Volume).Union(own.Select(volume => volume.Name)).ToList();
+        var others = rest.Select(obstacle => obstacle.Volume).Union(OwnData(state, node)).ToList();
         return others.Count == 0 ? $"{first}" : $"{first}; the node also has data of {string.Join(", ", others)}";
     }
 
@@ -53,7 +54,20 @@ public static class NodeRemoval
         from volume in state.Volumes.Values
         let copy = volume.On(node.Id)
         where copy is not null && copy.IsOnlyHere() && !copy.IsSpare()
-        where (force && state.Cluster?.WaitingStacks.Contains(volume.Stack) == true) || (!volume.IsUnnamed()
-            && (copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id)))))
+        where (force && state.Cluster?.WaitingStacks.Contains(volume.Stack) == true) || (volume.IsUnnamed()
+            ? force && IsAwaited(state, volume, copy)
+            : copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id))))
         select volume;
+
+    private static IEnumerable<string> OwnData(ClusterState state, Node node) =>
+        Kept(state, node, force: true).Where(volume => !volume.On(node.Id)!.LeftBehind).Select(volume => volume.Name);
+
+    // The anonymous volume of a removed service counts only if it is a database, because most others are leftovers.
+    private static bool IsAwaited(ClusterState state, Volume volume, VolumeCopy copy) =>
+        volume.IsUnnamed() && (copy.Filled || copy.Doubtful) && copy.Users.Any(user => user.OfSlot
+            && (state.Services.GetValueOrDefault(user.ServiceId) is { } service
+                ? UseRecords.IsAsked(service, user)
+                    && VolumeNames.Tying(service.Stack, service.Spec, user.Slot).Contains(volume.Name)
+                    && DataTies.Of(service.Stack, service.Spec, user.Slot, volume.Name) == DataTie.Ties
+                : user.Targets.Any(DatabasePaths.Contains)));
 }

@@ -26,5 +26,13 @@ internal static class PathFindings
         foreach (var path in replica.Observed.ChangedFiles.Where(_ => draft.Level >= FormatLevel.Fourth))
             PathChanges.SetKind(
                 draft, new SetPathKind { Name = path, NodeId = replica.NodeId, Kind = PathKind.PathChangedFile });
+        // Only the log of release 0.7.0 has such reports, and it must replay with the same result.
+        foreach (var path in replica.Observed.UnchangedPaths.Where(_ => !replica.IsLive()))
+            if (draft.Level >= FormatLevel.Seventh && draft.Volume(path)?.On(replica.NodeId) is { Arrival: "" }
+                && !draft.ReplicasOn(replica.NodeId).All.Values.Any(other => other.IsLive() && Writes(other, path)))
+                draft.Edit(path).On(replica.NodeId)!.IsUnchanged = true;
     }
+
+    private static bool Writes(Replica replica, string path) =>
+        DataPaths.Written(replica.Stack, replica.Spec, replica.Slot).Any(own => DataPaths.Overlap(own, path));
 }

@@ -2,10 +2,22 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
 
-/// <summary>Keeps a slot from returning to older files of a volume without a name. Such a slot may begin anew on any
-/// node, and so leaves copies behind.</summary>
+/// <summary>Keeps a slot from returning to older files of an anonymous volume. A cache may begin anew on any node, and
+/// so leaves copies behind.</summary>
 public static class SupersededCopies
 {
+    /// <summary>Lets the next replica of each slot begin with new anonymous volumes.</summary>
+    internal static Refusal? Renew(Draft draft, RenewVolumes renew)
+    {
+        if (draft.Level < FormatLevel.Eighth)
+            return Refuse.Conflict(LevelErrors.TooEarly("--renew-anon-volumes"));
+        var names = draft.Volumes.Where(volume => volume.IsUnnamed() && volume.Copies.Any(c => c.IsOf(renew.ServiceId)))
+            .Select(volume => volume.Name).ToList();
+        foreach (var user in names.SelectMany(name => draft.Edit(name).Copies).SelectMany(copy => copy.Users))
+            user.Renews |= user.ServiceId == renew.ServiceId;
+        return null;
+    }
+
     /// <summary>Returns the volumes that the node must set aside before it creates the replica's container.</summary>
     public static IEnumerable<string> Of(ClusterState state, Replica replica) =>
         from name in VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot)

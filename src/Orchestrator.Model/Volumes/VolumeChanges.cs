@@ -20,10 +20,36 @@ internal static class VolumeChanges
                 volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
             if (draft.Level >= FormatLevel.Fifth && IsNamedAfter(volume, replica))
                 volume.Stack = replica.Stack;
+            if (draft.Level >= FormatLevel.Eighth)
+                NoteDevice(volume, replica);
             IdentityChanges.Use(draft, volume.Name, replica.NodeId);
             UseRecords.Note(draft, replica, volume.Name);
             SupersededCopies.Note(draft, replica, volume.Name);
         }
+    }
+
+    /// <summary>Records the block devices of the present replicas, because earlier format levels had no such records.
+    /// </summary>
+    public static void RecordDevices(Draft draft)
+    {
+        var placed = draft.Services.SelectMany(service => draft.ReplicasOf(service.Id).Slots.Values)
+            .Select(slot => slot.All.LastOrDefault(each => each.RunningMs > 0 && draft.Node(each.NodeId) is not null));
+        foreach (var replica in placed.OfType<Replica>().ToList())
+            foreach (var name in VolumeNames.Devices(replica.Stack, replica.Spec, replica.Slot))
+            {
+                var volume = draft.Edit(name, replica.Stack);
+                volume.Take(replica.NodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs);
+                (volume.On(replica.NodeId)!.Kind, volume.On(replica.NodeId)!.Filled) = (PathKind.PathDevice, true);
+            }
+    }
+
+    private static void NoteDevice(Volume volume, Replica replica)
+    {
+        var copy = volume.On(replica.NodeId)!;
+        if (VolumeNames.Devices(replica.Stack, replica.Spec, replica.Slot).Contains(volume.Name))
+            copy.Kind = PathKind.PathDevice;
+        else if (copy.Kind == PathKind.PathDevice)
+            copy.Kind = PathKind.PathLocal;
     }
 
     // A restore or a reader from another stack may have made the record before the stack that declares the volume.

@@ -38,8 +38,7 @@ public static class VolumeNames
     /// <summary>Returns the beginning that the names of all unnamed volumes of a slot have in common.</summary>
     public static string SlotPrefix(string stack, string service, int slot) => string.Create(CultureInfo.InvariantCulture, $"{stack}_{service}.{slot}.");
 
-    /// <summary>Returns whether the name is that of a slot's unnamed volume. The next replica of the slot prefers the
-    /// node that has this volume. If that node is not available, the replica starts elsewhere.</summary>
+    /// <summary>Returns whether the name is that of a slot's unnamed volume.</summary>
     public static bool IsOfSlot(string volume) =>
         !DataPaths.IsPath(volume) && volume.Split('.') is [_, .., var last] parts && parts.Length > 2
             && parts[1..^1].Any(slot => slot.All(char.IsAsciiDigit))
@@ -49,24 +48,34 @@ public static class VolumeNames
     /// because no later replica continues their work.</summary>
     public static bool KeepsUnnamed(string service, ServiceSpec spec) => spec.Job is null && !service.Contains('@', StringComparison.Ordinal);
 
-    /// <summary>Returns the volumes of a replica whose data other nodes do not have. Named volumes and writable bind
-    /// mounts tie the replica to the node that has them. For unnamed volumes, the replica only prefers that
-    /// node.</summary>
+    /// <summary>Returns the volumes and paths of a replica of which the cluster keeps a record.</summary>
     internal static IReadOnlyList<string> Pinning(
         string stack, ServiceSpec spec, int slot, int level = FormatLevel.Newest) =>
         spec.Container is not { } container || container.Mounts.Count + container.UnnamedVolumes.Count == 0 ? []
-        : [.. Named(stack, spec, slot), .. DataPaths.Written(stack, spec, slot, level), .. Unnamed(stack, spec, slot)];
+        : [.. Declared(stack, spec, slot, level), .. Unnamed(stack, spec, slot, _ => true)];
 
-    /// <summary>Returns the volumes for whose node the replica waits.</summary>
-    internal static IEnumerable<string> Tying(
-        string stack, ServiceSpec spec, int slot, int level = FormatLevel.Newest) =>
-        Pinning(stack, spec, slot, level).Where(name => !IsLoose(spec, name));
+    /// <summary>Returns the volumes and paths that tie or follow the replica. An anonymous volume does so only from
+    /// its first written file on, which its record tells.</summary>
+    internal static IEnumerable<string> Tying(string stack, ServiceSpec spec, int slot) => spec.Container is null ? []
+        : Declared(stack, spec, slot, FormatLevel.Newest)
+            .Concat(Unnamed(stack, spec, slot, path => DataTies.OfUnnamed(spec, path) != DataTie.Ephemeral));
+
+    /// <summary>Returns the volumes and paths that have a name in the file.</summary>
+    internal static IEnumerable<string> Declared(string stack, ServiceSpec spec, int slot, int level) =>
+        spec.Container is not { Mounts.Count: > 0 } ? []
+        : Named(stack, spec, slot).Concat(DataPaths.Written(stack, spec, slot, level))
+            .Concat(level >= FormatLevel.Eighth ? Devices(stack, spec, slot) : []);
+
+    /// <summary>Returns the volumes on block devices. Those of a global service belong to each node.</summary>
+    internal static IEnumerable<string> Devices(string stack, ServiceSpec spec, int slot) => spec.Container.Mounts
+        .Where(mount => spec.Mode != ServiceMode.Global && mount.KindOf() == MountKind.BlockDevice)
+        .Select(mount => OfSlot(stack, spec, mount, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
 
     /// <summary>Returns the live replicas on a node that use the volume.</summary>
     public static IEnumerable<Replica> Users(NodeReplicas onNode, string volume, int level = FormatLevel.Newest) =>
         onNode.All.Values.Where(r => r.IsLive() && (DataPaths.IsPath(volume)
             ? DataPaths.Used(r.Stack, r.Spec, r.Slot, level).Any(path => DataPaths.Overlap(path, volume))
-            : Pinning(r.Stack, r.Spec, r.Slot).Contains(volume)));
+            : Pinning(r.Stack, r.Spec, r.Slot, level).Contains(volume)));
 
     /// <summary>Returns the users as a change sees them, so that an old entry of the log keeps its result.</summary>
     internal static IEnumerable<Replica> Users(Draft draft, string nodeId, string volume) =>
@@ -78,7 +87,8 @@ public static class VolumeNames
     public static IEnumerable<KeyValuePair<string, string>> FoundBy(ClusterState state, Replica replica) =>
         from name in Pinning(replica.Stack, replica.Spec, replica.Slot).Concat(Joined(state, replica))
         let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
-        where copy is not null && copy.IsOnlyHere() && (!IsLoose(replica.Spec, name) || copy.Arrival.Length > 0)
+        where copy is { Kind: not PathKind.PathDevice } && copy.IsOnlyHere()
+            && (copy.Arrival.Length > 0 || TieOf(state, replica, name) == DataTie.Ties)
         let user = copy.Users.FirstOrDefault(u => u.ReplicaId == replica.Id)
         where user?.Found ?? (DataPaths.IsPath(name) && copy is { Filled: true, LeftBehind: false })
         select KeyValuePair.Create(name, copy.Arrival);
@@ -95,18 +105,14 @@ public static class VolumeNames
     private static IEnumerable<string> Named(string stack, ServiceSpec spec, int slot) => spec.Container.Mounts
         .Where(Pins).Select(m => OfSlot(stack, spec, m, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
 
-    private static IEnumerable<string> Unnamed(string stack, ServiceSpec spec, int slot) =>
-        UnnamedTargets(spec, slot).Where(_ => KeepsUnnamed(spec.Name, spec))
+    private static IEnumerable<string> Unnamed(string stack, ServiceSpec spec, int slot, Func<string, bool> counts) =>
+        UnnamedTargets(spec, slot).Where(path => KeepsUnnamed(spec.Name, spec) && counts(path))
             .Select(path => OfSlot(stack, spec.Name, slot, path));
 
     /// <summary>Returns the paths at which the slot has volumes without a name, and has kept no other one.</summary>
     internal static IEnumerable<string> UnnamedTargets(ServiceSpec spec, int slot) => spec.Container.UnnamedVolumes
         .Except(spec.Container.Mounts.Where(mount => mount.Source.Length == 0)
             .Where(mount => StableIdentity.MountOf(spec, mount, slot).Source.Length > 0).Select(mount => mount.Target));
-
-    /// <summary>Returns whether a mount gets the volume in place of the one with its usual name.</summary>
-    internal static bool IsKept(ServiceSpec spec, string volume) =>
-        spec.Container.Mounts.Any(mount => mount.KeptVolumes.Values.Contains(volume));
 
     // Returns the name of the slot's volume. Returns null if the name has a placeholder for the id of the node or
     // replica. Such a volume is always new, so the replica can run on any node.
@@ -124,8 +130,19 @@ public static class VolumeNames
             .Select(name => state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)?.Standby?.NodeId ?? "")
             .Select(id => state.Nodes.GetValueOrDefault(id)).FirstOrDefault(node => node is not null);
 
-    // A volume without a name ties its replica, too, after a rename.
-    private static bool IsLoose(ServiceSpec spec, string volume) => IsOfSlot(volume) && !IsKept(spec, volume);
+    /// <summary>Returns the tie of a replica's volume. It depends on the present number of replicas.</summary>
+    internal static DataTie TieOf(ClusterState state, Replica replica, string volume) => DataTies.Of(
+        replica.Stack,
+        state.Services.GetValueOrDefault(replica.ServiceId) is { } service
+            ? PlacementRules.For(service, replica) : replica.Spec,
+        replica.Slot, volume);
+
+    /// <summary>Returns the volumes with written files for which the slot would wait if its node were lost.</summary>
+    internal static IEnumerable<string> AwaitedBy(ClusterState state, Replica replica) =>
+        from name in Pinning(replica.Stack, replica.Spec, replica.Slot)
+        where state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false } copy
+            && copy.IsOnlyHere() && TieOf(state, replica, name) == DataTie.Ties
+        select name;
 
     private static bool Pins(MountSpec mount) => mount.KindOf() == MountKind.Volume;
 }

@@ -9,7 +9,7 @@ public static class VolumeRecord
     /// <summary>Returns the name that compose files use for the volume.</summary>
     public static string PresentName(this Volume volume) => volume.KnownAs.Length > 0 ? volume.KnownAs : volume.Name;
 
-    /// <summary>Returns whether the volume has no name, so that its replica may start without it.</summary>
+    /// <summary>Returns whether the volume is anonymous.</summary>
     public static bool IsUnnamed(this Volume volume) => volume.KnownAs.Length == 0 && VolumeNames.IsOfSlot(volume.Name);
 
     /// <summary>Returns the slots that may mean this volume: those that have used it, and the first one.</summary>
@@ -43,9 +43,15 @@ public static class VolumeRecord
 
     /// <summary>Returns whether the copy has data that other nodes lack, so that it ties replicas to its
     /// node.</summary>
-    public static bool IsOnlyHere(this VolumeCopy copy) => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile;
+    public static bool IsOnlyHere(this VolumeCopy copy) =>
+        copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile or PathKind.PathDevice;
 
-    /// <summary>Returns whether all slots have left the copy, and none of them has changed it.</summary>
+    /// <summary>Returns whether the slot of an anonymous volume has left this copy, and has gone on without it.
+    /// </summary>
+    public static bool IsStale(this Volume volume, VolumeCopy copy) =>
+        copy.Users.Count == 0 && (copy.Superseded || !copy.IsOnlyHere()) && volume.IsUnnamed();
+
+    /// <summary>Returns whether release 0.7.0 has let all slots leave the copy, because none has changed it.</summary>
     public static bool IsSpare(this VolumeCopy copy) => copy is { IsUnchanged: true, Users.Count: 0 };
 
     /// <summary>Returns whether a node's report changes the kind of a path. A file stays changed, because the node
@@ -76,7 +82,7 @@ public static class VolumeRecord
     /// nowhere else. For a global service, the copies on other nodes stay, because each node has its own.</summary>
     public static void Take(this Volume making, string nodeId, string serviceId, int slot, string replicaId, long nowMs, bool isGlobal = false)
     {
-        var shared = isGlobal || making.On(nodeId) is not null ? null
+        var shared = isGlobal || making.On(nodeId) is not null || VolumeNames.IsOfSlot(making.Name) ? null
             : making.Copies.FirstOrDefault(c => !c.LeftBehind && !c.IsOnlyHere());
         if (!isGlobal && making.Of(serviceId, slot) is { } before && before.NodeId != nodeId)
             making.Leave(before, serviceId, slot);
@@ -90,6 +96,8 @@ public static class VolumeRecord
             copy.Users.Add(user = new VolumeUser { ServiceId = serviceId, Slot = slot });
         (user.ReplicaId, user.Found, copy.LeftBehind) = (replicaId, copy.Filled && !copy.LeftBehind, false);
         user.OfSlot |= !isGlobal;
+        if (user.Renews)
+            (user.Renews, copy.Superseded, copy.Kind) = (false, true, PathKind.PathLocal);
         // The node sets these files aside, so it must not expect them.
         if (copy.Superseded && making.IsUnnamed())
             (user.Found, copy.Arrival) = (false, "");

@@ -46,6 +46,9 @@ public static class VolumeRenames
         if (FindObstacle(draft.Volumes, rename.Name, rename.To) is { } obstacle)
             return Refuse.Conflict(obstacle);
         draft.Edit(rename.Name).KnownAs = rename.To == rename.Name ? "" : rename.To;
+        // A volume with a name ties its replicas before anything is written.
+        foreach (var copy in draft.Edit(rename.Name).Copies.Where(copy => copy.Kind == PathKind.PathUnchangedFile))
+            copy.Kind = PathKind.PathLocal;
         return null;
     }
 

@@ -92,7 +92,7 @@ public sealed class LossForecastTests
     {
         var cluster = StartOnA(
             Specs.Service("once").With(spec => (spec.StableIdentity, spec.FenceAfterMs) = (true, 3_600_000)),
-            Specs.Service("cache").With(spec => spec.Container.UnnamedVolumes.Add("/data")));
+            Specs.Service("cache", image: "redis").With(spec => spec.Container.UnnamedVolumes.Add("/data")));
 
         var forecast = cluster.Without("a");
 

@@ -46,9 +46,9 @@ public sealed class ShutdownTests
     }
 
     [Theory, InlineData(540_000, true), InlineData(660_000, false)]
-    public void A_volume_without_a_name_waits_ten_minutes_for_its_node(long offMs, bool stays)
+    public void A_plain_Redis_waits_ten_minutes_for_its_node(long offMs, bool stays)
     {
-        _cluster.Apply(Specs.Service("cache").With(cache => cache.Container.UnnamedVolumes.Add("/data")));
+        _cluster.Apply(Specs.Service("cache", image: "redis").With(each => each.Container.UnnamedVolumes.Add("/data")));
         var home = NodesOf("cache")[0];
         _cluster.AnnounceShutdown(home);
         _cluster.Settle(ProofMs);

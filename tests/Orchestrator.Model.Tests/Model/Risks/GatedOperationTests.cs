@@ -17,7 +17,7 @@ public sealed class GatedOperationTests
         ["the reconciler asks MountChecks before it rolls back"] = [Kind.SetRollout],
         ["the gate examines a move before its files are copied"] = [Kind.HoldVolume, Kind.ReleaseVolume],
         ["a person names the data, and its old files become replaced files"] =
-            [Kind.PutVolume, Kind.ForgetVolume, Kind.KeepVolume],
+            [Kind.PutVolume, Kind.ForgetVolume, Kind.KeepVolume, Kind.RenewVolumes],
         ["DataRules and max_loss decide"] = [Kind.ChangeStandby, Kind.InheritVolume, Kind.RemoveNode],
         ["the data of a preview is a copy that ends with it"] =
             [Kind.ExpirePreview, Kind.ForgetPreview, Kind.NotePreviewData],

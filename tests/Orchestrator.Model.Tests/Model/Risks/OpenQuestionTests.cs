@@ -11,27 +11,6 @@ public sealed class OpenQuestionTests
 {
     private readonly RiskyCluster _shop = new RiskyCluster("a", "b");
 
-    [Theory]
-    [InlineData("/data", "anonymous-volume")]
-    [InlineData("/var/lib/postgresql/data", "other-data")]
-    public void A_drain_is_a_risk_only_for_the_anonymous_volume_of_a_database(string target, string kind)
-    {
-        _shop.Apply(Specs.Service("db").With(spec => spec.Container.UnnamedVolumes.Add(target)));
-
-        Assert.Equal(kind, Assert.Single(_shop.Find(DrainOfDb())).Kind.Name);
-    }
-
-    [Theory, InlineData(false, 1), InlineData(true, 0)]
-    public void The_files_that_a_drain_has_left_are_shown_unless_somebody_has_accepted_it(bool accepts, int shown)
-    {
-        _shop.Apply(Unnamed());
-
-        _shop.DoAsScript(DrainOfDb(), accepts);
-        _shop.Cluster.Settle(60_000);
-
-        Assert.Equal(shown, _shop.Questions.Count);
-    }
-
     [Fact]
     public void A_path_of_two_programs_is_shown_until_the_file_shares_it()
     {
@@ -62,12 +41,4 @@ public sealed class OpenQuestionTests
 
         Assert.NotNull(cluster.Propose(new Operation { NoteQuestions = new NoteQuestions() }).Refusal);
     }
-
-    private Operation DrainOfDb() => new Operation
-    {
-        UpdateNode = new UpdateNode
-        {
-            NodeId = _shop.Cluster.Live("db").Single().NodeId, Availability = Availability.Drain,
-        },
-    };
 }

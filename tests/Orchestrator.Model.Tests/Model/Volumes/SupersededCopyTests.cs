@@ -14,7 +14,7 @@ public sealed class SupersededCopyTests
     {
         _cluster.AddNode("a");
         _cluster.AddNode("b");
-        _cluster.Apply(Specs.Service("cache").With(cache => cache.Container.UnnamedVolumes.Add("/data")));
+        _cluster.Apply(Specs.Service("cache", image: "redis").With(each => each.Container.UnnamedVolumes.Add("/data")));
         _first = Cache.NodeId;
         _cluster.Applied += state => _setAside.AddRange(
             state.Replicas.Values.Where(r => r.IsLive() && SupersededCopies.Of(state, r).Any()).Select(r => r.NodeId));
@@ -44,6 +44,24 @@ public sealed class SupersededCopyTests
 
         _cluster.End(Cache, 1);
         _cluster.Settle(2000);
+
+        Assert.Equal((_first, 0), (Cache.NodeId, _setAside.Count));
+    }
+
+    [Fact]
+    public void A_renewal_sets_the_files_aside_for_one_replica()
+    {
+        _cluster.Do(
+            new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Newest } },
+            new Operation { RenewVolumes = new RenewVolumes { ServiceId = "shop/cache" } });
+        Assert.Empty(_setAside);
+
+        _cluster.End(Cache, 1);
+        _cluster.Settle(2000);
+        Assert.Equal(_first, Assert.Single(_setAside.Distinct()));
+        _setAside.Clear();
+        _cluster.End(Cache, 1);
+        _cluster.Settle(5000);
 
         Assert.Equal((_first, 0), (Cache.NodeId, _setAside.Count));
     }

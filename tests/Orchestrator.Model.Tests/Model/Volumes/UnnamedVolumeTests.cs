@@ -32,25 +32,6 @@ public sealed class UnnamedVolumeTests
         Assert.Equal(VolumeNames.OfSlot("shop", "db", 1, "/data"), VolumeNames.OfSlot("shop", "db", 1, "/data/"));
     }
 
-    [Fact]
-    public void A_slot_prefers_the_node_that_has_its_data_but_does_not_wait_for_it()
-    {
-        _cluster.Do(Specs.Put(Specs.Stack("shop", Db("app"))));
-        _cluster.Settle();
-        var home = Node();
-        _cluster.Do(Specs.Put(Specs.Stack("shop", Db("app2"), Specs.Service("web", 6))));
-        _cluster.Settle();
-        Assert.Equal(home, Node());
-        _cluster.Drain(home);
-        _cluster.Settle(patienceMs: 5000);
-        Assert.NotEqual(home, Node());
-        // The state still lists the copy on the old node, so that people can find and remove it.
-        var volume = _cluster.State.Volumes[VolumeNames.OfSlot("shop", "db", 1, "/data")];
-        Assert.Equal(2, volume.Copies.Count);
-        Assert.Equal(Node(), volume.Copies.Single(c => c.Users.Count == 1).NodeId);
-        _cluster.Do(new Operation { RemoveNode = new() { NodeId = home } });
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -88,15 +69,18 @@ public sealed class UnnamedVolumeTests
     }
 
     [Fact]
-    public void A_path_that_only_the_image_names_is_warned_about()
+    public void A_path_that_only_the_image_names_is_warned_about_if_several_replicas_make_it_ephemeral()
     {
-        var service = Specs.Service("db", image: "postgres:15").With(s => s.Container.Mounts.Add(new MountSpec { Target = "/cache" }));
+        var service = Specs.Service("web", image: "wiki:1");
+        service.Container.Mounts.Add(new MountSpec { Target = "/cache" });
+        Assert.Empty(UnnamedVolumes.Resolve(service, ["/srv/data"]));
+        service.Replicas = 2;
         Assert.Equal(
-            ["service db: image postgres:15 stores data in /var/lib/postgresql/data, for which the file has no volume, "
-                + "so a replica that moves to another node loses the data; add \"data:/var/lib/postgresql/data\" to "
-                + "the service's `volumes`, and data: to `volumes` at the top level"],
-            UnnamedVolumes.Resolve(service, ["/var/lib/postgresql/data"]));
-        Assert.Equal(["/cache", "/var/lib/postgresql/data"], service.Container.UnnamedVolumes);
+            ["service web: image wiki:1 stores data in /srv/data, for which the file has no volume, so each replica "
+                + "has other files, and loses them in a move; add \"data:/srv/data\" to the service's `volumes`, and "
+                + "data: to `volumes` at the top level"],
+            UnnamedVolumes.Resolve(service, ["/srv/data", "/tmp"]));
+        Assert.Equal(["/cache", "/srv/data", "/tmp"], service.Container.UnnamedVolumes);
     }
 
     [Fact]

@@ -94,20 +94,6 @@ public sealed class PathStoreTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_bound_directory_that_the_agent_has_seen_can_be_unchanged()
-    {
-        var (paths, replica) = (new BindPaths(_store, _ => false), Replica());
-        var options = new Dictionary<string, string> { ["o"] = "bind", ["device"] = _data };
-        replica.Spec.Container.Mounts.Add(new MountSpec { Source = "a", Target = "/a", DriverOptions = { options } });
-        Assert.Empty(paths.FindUnchangedDirectories(replica, (_, _, _) => true));
-
-        paths.Note(replica, createdMs: 1);
-
-        Assert.Equal([_data], paths.FindUnchangedDirectories(replica, (_, _, sinceMs) => sinceMs > 0));
-        Assert.Empty(paths.FindUnchangedDirectories(replica, (_, _, _) => throw new IOException()));
-    }
-
-    [Fact]
     public void The_empty_mount_point_of_a_shared_path_is_refused()
     {
         var replica = Replica(_data);
