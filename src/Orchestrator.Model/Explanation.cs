@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Placement;
 
 namespace Orchestrator.Model;
 
@@ -73,6 +74,12 @@ internal sealed record Explanation
 
     public static Explanation WaitsForStandby(Node standby) => new(
         ReplicaReason.WaitsToMove, $"waits to move: {standby.Hostname} must be ready for its volumes (orc volume ls)");
+
+    public static Explanation DataMoves(VolumeDeparture departure) => new Explanation(
+        ReplicaReason.DataMoves, $"waits for the move of {departure.Describe()} from {departure.From.Hostname}");
+
+    public static Explanation DataStays(VolumeDeparture departure, string reason) =>
+        new Explanation(ReplicaReason.DataStays, departure.DescribeStay(reason));
 
     public static Explanation WaitsToMove(Service service, int atOnce) =>
         new(ReplicaReason.WaitsToMove, Text(

@@ -20,18 +20,20 @@ internal static class DrainCommand
         var deadline = OptionParsing.Duration(
             "--deadline", Timeout.InfiniteTimeSpan,
             "stop the remaining replicas after this time, even without a replacement [none]");
-        var moves = Flag.Switch(
-            "--move-volumes", "first move the volumes to other nodes; each service stops only for its last changes");
+        var moves = Flag.Switch("--move-volumes", "move the data with its services, which is the default");
+        var leaves = Flag.Switch("--leave-volumes", "move no data; its services stop until you activate the node");
         var consent = new ConsentOptions();
         var command = new Command(
-            "drain", "Move all replicas away from nodes: each one starts elsewhere before it stops here")
-            { names, wait, deadline, moves };
+            "drain", "Move all replicas and their data away from nodes")
+            { names, wait, deadline, moves, leaves };
         consent.AddTo(command);
         var dryRun = DryRunOption.AddTo(command, "tell what would become of each service, and change nothing");
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var nodes = parse.GetRequiredValue(names);
-            var drain = new ForecastDrainRequest { Nodes = { nodes }, MovesVolumes = parse.GetValue(moves) };
+            if (parse.GetValue(moves) && parse.GetValue(leaves))
+                throw new RefusedException($"{moves.Name} and {leaves.Name} cannot be used together", ExitCode.Usage);
+            var drain = new ForecastDrainRequest { Nodes = { nodes }, LeavesVolumes = parse.GetValue(leaves) };
             if (parse.GetValue(deadline) is var limit && limit >= TimeSpan.Zero)
                 drain.DeadlineMs = (long)limit.TotalMilliseconds;
             if (parse.GetValue(dryRun))
@@ -49,14 +51,13 @@ internal static class DrainCommand
         var forecast = await DrainForecast.TryWarnAsync(session, drain, cancellation);
         if (consent.Asks(session, parse) && DrainForecast.HasOutage(forecast))
             await ConsentOptions.ConfirmAsync(session, "Drain anyway?", cancellation);
-        foreach (var name in drain.Nodes)
+        foreach (var (index, name) in drain.Nodes.Index())
         {
-            if (drain.MovesVolumes)
-                await MoveVolumesAsync(session, parse, consent, name, [.. drain.Nodes], cancellation);
             var request = new UpdateNodeRequest
             {
                 Node = name, Availability = Availability.Drain, Asks = consent.Asks(session, parse),
-                IsForeseen = forecast is not null,
+                IsForeseen = forecast is not null, LeavesVolumes = drain.LeavesVolumes,
+                DrainedToo = { drain.Nodes.Skip(index + 1) },
             };
             if (drain.HasDeadlineMs)
                 request.DrainDeadlineMs = drain.DeadlineMs;
@@ -69,30 +70,20 @@ internal static class DrainCommand
                 ? $"; those still there after {Amount.Seconds(drain.DeadlineMs)} will be stopped" : "";
             session.Out.WriteLine($"node {name} is drained: {DrainForecast.Describe(forecast)}{end}");
         }
+        foreach (var name in drain.LeavesVolumes ? [] : drain.Nodes)
+            await AwaitVolumesAsync(session, name, cancellation);
     }
 
-    private static Task<int> MoveVolumesAsync(
-        Session session, ParseResult parse, ConsentOptions consent, string node, string[] drained,
-        CancellationToken cancellation)
+    private static async Task AwaitVolumesAsync(Session session, string node, CancellationToken cancellation)
     {
-        var request = new MoveVolumesAwayRequest
+        using var call = session.Api.MoveVolumesAway(
+            new MoveVolumesAwayRequest { Node = node }, cancellationToken: cancellation);
+        var views = new Dictionary<string, TransferView>();
+        await foreach (var now in call.ResponseStream.ReadAllAsync(cancellation))
         {
-            Node = node, Avoided = { drained }, Asks = consent.Asks(session, parse),
-        };
-        return consent.CallAsync(session, parse, request.Accept, async () =>
-        {
-            using var call = session.Api.MoveVolumesAway(request, cancellationToken: cancellation);
-            var views = new Dictionary<string, TransferView>();
-            await foreach (var now in call.ResponseStream.ReadAllAsync(cancellation))
-            {
-                views.TryAdd(now.Volume, new TransferView(session, now.Volume));
-                if (now.Warning.Length > 0)
-                    session.Warn([now.Warning]);
-                else
-                    views[now.Volume].ShowOne(now);
-            }
-            return ExitCode.Done;
-        }, cancellation);
+            views.TryAdd(now.Volume, new TransferView(session, now.Volume));
+            views[now.Volume].ShowOne(now);
+        }
     }
 
     private static async Task WarnOfLastAsync(Session session, CancellationToken cancellation)

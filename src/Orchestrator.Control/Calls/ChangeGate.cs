@@ -4,6 +4,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
@@ -23,6 +24,11 @@ internal sealed class ChangeGate(ReplicatedStore store)
         get;
         set;
     }
+
+    /// <summary>Asks nodes about the volumes that are to move.</summary>
+    public Func<IEnumerable<(string Volume, string NodeId)>, CancellationToken, Task<Func<string, string, VolumeRoom?>>>?
+        AskRooms
+    { get; set; }
 
     /// <summary>Returns the findings of a change that is only planned.</summary>
     /// <exception cref="Grpc.Core.RpcException">The change has a finding that is a refusal.</exception>
@@ -111,9 +117,17 @@ internal sealed class ChangeGate(ReplicatedStore store)
             asked.Add((volume, nodeId));
             return null;
         }
-        var findings = ChangeFindings.Of(state, change, facts with { Survey = Collect });
-        if (asked.Count == 0 || AskNode is null)
+        var moving = new HashSet<(string Volume, string NodeId)>();
+        VolumeRoom? CollectRoom(string volume, string nodeId)
+        {
+            moving.Add((volume, nodeId));
+            return null;
+        }
+        var findings = ChangeFindings.Of(state, change, facts with { Survey = Collect, Room = CollectRoom });
+        if (asked.Count + moving.Count == 0 || AskNode is null)
             return (findings, facts);
+        if (moving.Count > 0 && AskRooms is not null)
+            facts = facts with { Room = await AskRooms(moving, stop) };
         var answers = new ConcurrentDictionary<(string Volume, string NodeId), DataSurvey>();
         async Task AskAsync(Node node, IEnumerable<string> volumes)
         {

@@ -30,10 +30,9 @@ internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, 
         var (state, facts) = await ReadAsync(cancellation);
         var nodes = request.Nodes.Select(name => Lookup.Node(state, name)).DistinctBy(node => node.Id).ToList();
         long? deadlineMs = request.HasDeadlineMs ? Math.Min(request.DeadlineMs, MaxDeadlineMs) : null;
-        var forecast = new Forecaster(state, facts).Drain(nodes, deadlineMs, request.MovesVolumes);
-        // The findings of a drain are about the data that it leaves behind.
-        if (request is { Checks: true, MovesVolumes: false })
-            await CheckAsync(nodes, new Consent(request.Accept), forecast, cancellation);
+        var forecast = new Forecaster(state, facts).Drain(nodes, deadlineMs, request.LeavesVolumes);
+        if (request.Checks && forecast.Refusals.Count == 0)
+            await CheckAsync(nodes, request, forecast, cancellation);
         return forecast;
     }
 
@@ -56,9 +55,14 @@ internal sealed class ForecastCalls(ReplicatedStore store, Proposals proposals, 
         return (state, work.Get<ForecastLoop>().ReadFacts(state));
     }
 
-    private async Task CheckAsync(List<Node> nodes, Consent consent, Forecast forecast, CancellationToken cancellation)
+    private async Task CheckAsync(
+        List<Node> nodes, ForecastDrainRequest request, Forecast forecast, CancellationToken cancellation)
     {
-        var drains = nodes.Select(node => new UpdateNode { NodeId = node.Id, Availability = Availability.Drain });
+        var consent = new Consent(request.Accept);
+        var drains = nodes.Select(node => new UpdateNode
+        {
+            NodeId = node.Id, Availability = Availability.Drain, MovesVolumes = !request.LeavesVolumes,
+        });
         var change = new Change { Operations = { drains.Select(drain => new Operation { UpdateNode = drain }) } };
         var findings = (await proposals.Gate.FindAsync(change, ChangeFacts.None, cancellation))
             .ToLookup(consent.IsLackingFor);

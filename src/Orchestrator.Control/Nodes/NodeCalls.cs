@@ -3,6 +3,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -30,7 +31,19 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
             update.Availability = request.Availability;
         if (request.HasDrainDeadlineMs)
             update.DrainDeadlineMs = request.DrainDeadlineMs;
-        var change = new Change { Operations = { new Operation { UpdateNode = update } } };
+        update.MovesVolumes = request is { Availability: Availability.Drain, LeavesVolumes: false };
+        if (update.MovesVolumes && store.State.FormatLevel < FormatLevel.Eighth
+            && VolumeDepartures.HasData(store.State, node))
+            throw Refusals.Precondition(
+                $"the data on {node.Hostname} can follow a drain only when all servers run this release; finish the "
+                + "upgrade, or drain with --leave-volumes");
+        var others = request.DrainedToo.Where(_ => request.Availability == Availability.Drain)
+            .Select(name => Lookup.Node(store.State, name).Id).Distinct()
+            .Select(id => new UpdateNode(update) { NodeId = id });
+        var change = new Change
+        {
+            Operations = { others.Prepend(update).Select(each => new Operation { UpdateNode = each }) },
+        };
         var consent = new Consent(request.Accept, request.Asks);
         var stops = await FindStopsAsync(node, request, cancellation);
         var (result, warnings) = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
@@ -73,7 +86,7 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
     {
         if (request is not { Availability: Availability.Drain, IsForeseen: false, DrainDeadlineMs: >= 0 })
             return [];
-        var drain = new ForecastDrainRequest { Nodes = { node.Id } };
+        var drain = new ForecastDrainRequest { Nodes = { node.Id, request.DrainedToo }, LeavesVolumes = request.LeavesVolumes };
         if (request.HasDrainDeadlineMs)
             drain.DeadlineMs = request.DrainDeadlineMs;
         return (await new ForecastCalls(store, proposals, leader).DrainAsync(drain, cancellation)).Stops;

@@ -28,10 +28,14 @@ internal static class ReplicaCalls
         {
             Replicas = { shown.Select(r => Explained(state, r, nowMs, troubles)).Concat(unclaimed) },
             LeavingImages = { node is null ? [] : ImageChecks.Leaving(state, node) },
-            LeavingVolumes = { node is null ? [] : StandbyGroups.Leaving(state, node.Id) },
+            LeavingVolumes = { node is null ? [] : FindLeaving(state, node) },
             LastCopies = { node is null ? [] : NodeRemoval.LastCopies(state, node.Id).Select(last => last.ToString()) },
         };
     }
+
+    private static IEnumerable<string> FindLeaving(ClusterState state, Node node) =>
+        StandbyGroups.Leaving(state, node.Id).Concat((node.MovesVolumes ? VolumeDepartures.Of(state) : [])
+            .Where(departure => departure.From.Id == node.Id).SelectMany(departure => departure.Volumes));
 
     private static Replica Explained(
         ClusterState state, Replica replica, long nowMs, IReadOnlyDictionary<string, string>? troubles) =>

@@ -208,7 +208,8 @@ internal static class MethodTable
         OnCluster<MoveVolumesAwayRequest>("Api/MoveVolumesAway", Operate, r => $"move the volumes of node {r.Node}"),
         OnCluster<UpdateNodeRequest>("Api/UpdateNode", Operate, r =>
             r is { HasAvailability: true, SetLabels.Count: 0, RemoveLabels.Count: 0 }
-                ? $"{(r.Availability == Availability.Drain ? "drain" : "activate")} node {r.Node}"
+                ? $"{(r.Availability == Availability.Drain ? "drain" : "activate")} node "
+                    + string.Join(", ", r.DrainedToo.Prepend(r.Node))
                 : $"update the node {r}"),
         OnCluster<RemoveNodeRequest>("Api/RemoveNode", Own, r => $"remove node {r.Node}"),
         OnCluster<UpdateClusterRequest>("Api/UpdateCluster", Own, r => $"change the settings {r.Update}"),

@@ -4,17 +4,14 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Placement;
-using Orchestrator.Model.Specs;
-using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 
 namespace Orchestrator.Control.Volumes;
 
-/// <summary>Moves the data of all services away from a node, one group of volumes after the other.</summary>
-internal sealed class VolumeEvacuation(
-    ReplicatedStore store, Proposals proposals, Leader leader, VolumeTransfers transfers)
+/// <summary>Lets a caller watch the data leave a drained node, until its services serve again.</summary>
+internal sealed class VolumeEvacuation(ReplicatedStore store, Leader leader)
 {
-    private static readonly TimeSpan ReturnTimeout = StackJudge.UsualLimit;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), ReturnTimeout = StackJudge.UsualLimit;
 
     public async Task RunAsync(
         MoveVolumesAwayRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
@@ -23,68 +20,41 @@ internal sealed class VolumeEvacuation(
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
-        var from = Lookup.Node(store.State, request.Node);
-        var avoided = request.Avoided.Select(name => Lookup.Node(store.State, name).Id).ToHashSet();
-        var changes = new VolumeProposals(proposals, work, caller.Actor);
-        // Each group is planned anew, because the one before has taken room.
-        while (Plan(from, avoided, caller) is [{ To: { } to } next, ..])
+        var (follower, nodeId) = (work.Get<VolumeFollower>(), Lookup.Node(store.State, request.Node).Id);
+        var (told, moved) = (new Dictionary<string, VolumeProgress>(), new Dictionary<string, Service>());
+        follower.Retry(nodeId);
+        for (var movedAt = work.Clock.GetTimestamp(); ; await Task.Delay(Pause, work.Clock, stop.Token))
         {
-            var consent = new Consent(request.Accept, request.Asks);
-            await transfers.CheckAsync(next.Volumes, from, to, consent, responses, stop.Token);
-            var serving = next.ServiceIds.ToDictionary(id => id, CountServing);
-            var moves = next.Volumes.Select(name => VolumeMove.Plan(store.State, name, from, to)).ToList();
-            await MoveAsync(moves, work, changes, responses, stop.Token);
-            await AwaitReturnAsync(serving, to, stop.Token);
+            var isMoving = follower.IsMovingFrom(nodeId);
+            movedAt = isMoving ? work.Clock.GetTimestamp() : movedAt;
+            var isOver = IsOver(follower, nodeId, moved, work.Clock.GetElapsedTime(movedAt) > ReturnTimeout);
+            foreach (var now in follower.News.Of(nodeId).Where(now => !now.Equals(told.GetValueOrDefault(now.Volume))))
+                await responses.WriteAsync(told[now.Volume] = now, stop.Token);
+            if (isOver && !isMoving && !follower.IsMovingFrom(nodeId))
+                return;
         }
     }
 
-    // All obstacles are found before the first service stops.
-    private List<VolumeDeparture> Plan(Node from, HashSet<string> avoided, Caller caller)
+    /// <param name="moved">Collects the services whose data has had to leave.</param>
+    private bool IsOver(VolumeFollower follower, string nodeId, Dictionary<string, Service> moved, bool isLate)
     {
-        var departures = VolumeDeparture.From(store.State, from, avoided);
-        if (departures.Exists(departure => departure.Volumes.Any(DataPaths.IsPath)))
-            caller.Need(Right.Own, "");
-        foreach (var departure in departures)
-        {
-            if (departure.FindObstacle(from) is { } obstacle)
-                throw Refusals.Precondition(obstacle);
-            foreach (var volume in departure.Volumes)
-                VolumeMove.Plan(store.State, volume, from, departure.To!);
-        }
-        return departures;
-    }
-
-    private static async Task MoveAsync(
-        List<VolumeMove> moves, LeaderWork work, VolumeProposals changes, IServerStreamWriter<VolumeProgress> responses,
-        CancellationToken cancellation)
-    {
-        using var turn = new SemaphoreSlim(1);
-        var shown = moves.ConvertAll(
-            move => (Move: move, Progress: new TransferProgress(new NamedProgress(responses, turn, move.Volume.Name))));
-        var moved = await new VolumeMover(work, changes).RunAsync(shown, stops: true, cancellation);
-        foreach (var ((move, progress), (sum, warning)) in shown.Zip(moved))
-            await progress.EndAsync($"is on {move.To.Hostname}", sum, warning, cancellation);
-    }
-
-    // The next group may be another member of the same database, which must not stop before this one is back.
-    private async Task AwaitReturnAsync(Dictionary<string, int> serving, Node to, CancellationToken cancellation)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        for (var revision = store.State.Revision; FindMissing(serving) is { } id; revision = store.State.Revision)
-        {
-            var left = ReturnTimeout - TimeProvider.System.GetElapsedTime(began);
-            if (left <= TimeSpan.Zero)
+        var state = store.State;
+        var (node, all) = (Lookup.Node(state, nodeId), VolumeDepartures.Of(state));
+        var own = all.Where(departure => departure.From.Id == nodeId).ToList();
+        if (moved.Count > 0 && !node.Answers())
+            throw Refusals.Precondition($"node {node.Hostname} does not answer; its data moves when it is back");
+        foreach (var service in own.SelectMany(departure => departure.Services))
+            moved[service.Id] = service;
+        foreach (var departure in own)
+            if ((departure.Obstacle ?? follower.FindFailure(departure)) is { } reason)
                 throw Refusals.Precondition(
-                    $"{id} has its data on {to.Hostname}, but does not serve again; `orc ps {id.Split('/')[0]}` says "
-                    + "why, and the same command goes on afterwards");
-            await store.WaitForChangeAsync(revision, left, cancellation);
-        }
+                    $"{departure.DescribeStay(reason)}; its services run on there, and the cluster tries again until "
+                    + $"`orc node activate {node.Hostname}`");
+        var arriving = VolumeDepartures.FindArriving(state, moved.Values, all);
+        return arriving is not null && isLate
+            ? throw Refusals.Precondition(
+                $"{arriving.ServiceId} has its data on another node, but does not serve again; `orc ps "
+                + $"{arriving.Stack}` says why, and the drain goes on afterwards")
+            : own.Count == 0 && arriving is null;
     }
-
-    private string? FindMissing(Dictionary<string, int> serving) => serving.Keys.FirstOrDefault(id =>
-        store.State.Services.GetValueOrDefault(id) is { Removing: false, Stopped: false } service
-        && service.Spec.Job is null && !service.IsAsleep()
-        && CountServing(id) < Math.Min(serving[id], service.Spec.Replicas));
-
-    private int CountServing(string id) => store.State.ReplicasOf(id).All.Count(replica => replica.IsServing());
 }

@@ -4,7 +4,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Volumes;
 
-/// <summary>The methods for volumes, and the loop for their standbys.</summary>
+/// <summary>The methods for volumes, and the loops for their standbys and moves.</summary>
 internal static class VolumeMethods
 {
     public static void Bind(MethodBinder api, ServerParts parts)
@@ -17,8 +17,9 @@ internal static class VolumeMethods
         api.Duplex<RestoreVolumeRequest, VolumeProgress>("Api/RestoreVolume", transfers.RestoreAsync);
         api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
         api.Stream<MoveVolumesAwayRequest, VolumeProgress>(
-            "Api/MoveVolumesAway",
-            new VolumeEvacuation(parts.Store, parts.Proposals, parts.Leader, transfers).RunAsync);
+            "Api/MoveVolumesAway", new VolumeEvacuation(parts.Store, parts.Leader).RunAsync);
+        parts.Proposals.Gate.AskRooms = async (questions, stop) =>
+            await new VolumeRooms(await parts.Leader.CurrentAsync(stop)).AskAsync(questions, stop);
         api.Stream<RenameVolumeRequest, VolumeProgress>(
             "Api/RenameVolume", new VolumeRenaming(parts.Store, parts.Proposals, parts.Leader).RunAsync);
         BindStandbys(api, parts);
@@ -32,6 +33,7 @@ internal static class VolumeMethods
             work.AddFirstStep(cancellation => work.Proposals.ProposeAsync(held, cancellation));
         var transfers = work.Keep(new RunningTransfers());
         work.Keep(new AwaitedFiles(TimeProvider.System));
+        work.AddLoop("moves of volumes", work.Keep(new VolumeFollower(work)).RunAsync);
         var requests = work.Keep(new SnapshotRequests(work.Clock));
         work.AddLoop("standbys", new StandbyLoop(
             work.Store, work.Proposals, work.Sessions, transfers, requests, work.Clock, work.Logger).RunAsync);

@@ -12,6 +12,9 @@ internal sealed class VolumeMover(LeaderWork work, VolumeProposals changes)
 {
     private readonly VolumeStreams _streams = new VolumeStreams(work.Streams);
 
+    /// <inheritdoc cref="VolumeSwitch.IsWanted"/>
+    public Func<bool> IsWanted { private get; init; } = () => true;
+
     private ClusterState State => work.Store.State;
 
     /// <param name="moves">Volumes with different progresses travel at the same time.</param>
@@ -26,7 +29,7 @@ internal sealed class VolumeMover(LeaderWork work, VolumeProposals changes)
                 throw Refusals.Precondition(left);
         var all = new VolumeSwitch(work, changes)
         {
-            IsParallel = moves.DistinctBy(each => each.Progress).Count() == moves.Count,
+            IsParallel = moves.DistinctBy(each => each.Progress).Count() == moves.Count, IsWanted = IsWanted,
         };
         var sums = await all.RunAsync(
             [.. moves.Select(each => ToIncoming(each.Move, each.Progress))], stops, cancellation);

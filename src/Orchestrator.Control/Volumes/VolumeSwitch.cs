@@ -22,6 +22,9 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
     /// <summary>True if all volumes travel at once. Each one then needs a progress of its own.</summary>
     public bool IsParallel { private get; init; }
 
+    /// <summary>Is asked before the replicas stop, because the cause may have ended during a long transfer.</summary>
+    public Func<bool> IsWanted { private get; init; } = () => true;
+
     private ClusterState State => work.Store.State;
 
     /// <param name="stops">True if replicas may be stopped. Otherwise none may use the volumes.</param>
@@ -95,6 +98,8 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
         {
             await holds.TakeAllAsync(isEarly[true], stops, cancellation);
             await ForEachAsync(parts, part => part.BeginAsync(sending.Token), cancellation);
+            if (!IsWanted())
+                throw Refusals.Precondition("the cause of the move has changed during the transfer");
             await holds.TakeAllAsync(isEarly[false], stops, cancellation);
             if (held.Find(copy => HasChanged(CopyOf(before, copy), CopyOf(State, copy))) is { } changed)
                 throw Refusals.Precondition($"volume {changed.Volume} was moved or restored meanwhile; try again");

@@ -58,7 +58,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             await progress.EndAsync($"is on {to.Hostname} already", new VolumeSum(), "", stop.Token);
             return;
         }
-        var moves = VolumeDeparture.Together(store.State, from, volume.Name)
+        var moves = VolumeDepartures.Together(store.State, from, volume.Name)
             .ConvertAll(name => VolumeMove.Plan(store.State, name, from, to));
         foreach (var other in moves.Skip(1).Select(move => move.Volume))
             if (DataPaths.IsPath(other.Name))
@@ -137,7 +137,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     }
 
     /// <summary>Weighs the findings of a move, and sends its warnings.</summary>
-    public async Task CheckAsync(
+    private async Task CheckAsync(
         IEnumerable<string> volumes, Node from, Node to, Consent consent, IServerStreamWriter<VolumeProgress> responses,
         CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Placement;
 
 namespace Orchestrator.Model.Checks;
 
@@ -41,6 +42,10 @@ public sealed record ChangeFacts
     /// <summary>Returns what a node has in a volume, by the volume's name and the node's id. It returns null if the
     /// node has not answered.</summary>
     public Func<string, string, DataSurvey?> Survey { get; init; } = (_, _) => null;
+
+    /// <summary>Returns the size of a volume on a node, or the node's room for it. It returns null if the node has not
+    /// answered.</summary>
+    public Func<string, string, VolumeRoom?> Room { get; init; } = (_, _) => null;
 
     internal bool IsEmpty(string volume, VolumeCopy copy) => Survey(volume, copy.NodeId)?.IsEmpty == true;
 

@@ -37,6 +37,7 @@ public static class ChangeFindings
             .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
             .. UntiedChecks.OfMoves(before, after, facts), .. ReadPathChecks.Of(before, after),
             .. MemberChecks.Of(before, after),
+            .. MoveChecks.Of(before, after, facts, stacks.Exists(stack => stack.IsReturn)),
         ];
     }
 

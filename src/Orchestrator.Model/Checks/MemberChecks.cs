@@ -78,6 +78,9 @@ internal static class MemberChecks
     private static ChangeFinding? OfDeparture(MemberGroup system, ClusterState after)
     {
         var leaving = system.Serving.FindAll(replica => MustLeave(system, after, replica));
+        // Members whose data follows them stop one after the other.
+        var followed = leaving.FindAll(replica => after.Nodes.GetValueOrDefault(replica.NodeId)?.MovesVolumes == true);
+        leaving.RemoveAll(followed.Skip(1).Contains);
         var remaining = system.Serving.Count - leaving.Count;
         if (leaving.Count == 0 || remaining >= system.Needed)
             return null;

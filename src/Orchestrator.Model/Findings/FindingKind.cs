@@ -35,6 +35,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind Volumes = Note(
         "volumes", "A volume has no backups because of `driver_opts`, or has the files of another stack.");
 
+    public static readonly FindingKind DataMoves = Note(
+        "data-moves", "Volumes follow their services to another node. The note names their size.");
+
     public static readonly FindingKind Devices = Note(
         "devices", "A service needs a device, and no constraint leads it to a node that has one.");
 
@@ -190,6 +193,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind SplitData = Refusal(
         "split-data", "Replicas mount one volume or path, but `max_replicas_per_node` keeps them apart.");
+
+    public static readonly FindingKind NoRoomForData = Refusal(
+        "no-room-for-data", "A drain, a constraint or a reservation sends data away, and no node can take it.");
 
     public static readonly FindingKind LostPlatform = Refusal(
         "lost-platform", "The new image of a global service cannot run on one of its nodes.");

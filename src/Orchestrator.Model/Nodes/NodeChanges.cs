@@ -130,6 +130,9 @@ internal static class NodeChanges
         var next = node.Clone();
         if (update.HasAvailability)
             (next.Availability, next.DrainDeadlineMs) = (update.Availability, update.HasDrainDeadlineMs ? draft.NowMs + update.DrainDeadlineMs : 0);
+        if (update.HasAvailability)
+            next.MovesVolumes = update is { MovesVolumes: true, Availability: Availability.Drain }
+                && draft.Level >= FormatLevel.Eighth;
         foreach (var (name, value) in update.SetLabels)
             next.Labels[name] = value;
         foreach (var name in update.RemoveLabels)

@@ -25,7 +25,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     public static Filter StaysOn { get; } = new Filter("shutting down", c => !c.Node.IsShuttingDown());
 
-    /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes wait for their standby.</summary>
+    /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes are about to leave its node.</summary>
     public static Filter EvenIfDrained { get; } = new("", _ => true);
 
     /// <summary>Nodes must have a GPU, but the number does not matter, because containers that ask for all GPUs of a

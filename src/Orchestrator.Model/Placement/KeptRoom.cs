@@ -11,12 +11,17 @@ internal sealed class KeptRoom
     private readonly Dictionary<string, List<Wanted>> _byNode = new(StringComparer.Ordinal);
 
     /// <param name="waiting">The replicas that have no node yet.</param>
-    public KeptRoom(ClusterState state, IEnumerable<Wanted> waiting)
+    /// <param name="departures">The moves of drains. Other replicas leave sooner, and would take their room.</param>
+    public KeptRoom(ClusterState state, IEnumerable<Wanted> waiting, IEnumerable<VolumeDeparture> departures)
     {
         _state = state;
+        foreach (var departure in departures.Where(each => each.Obstacle is null))
+            foreach (var (service, slot) in departure.Slots.Where(each => each.Service.Spec.Reservations is not null))
+                Claim(departure.Targets[0], new Wanted(
+                    service, new Replica { Slot = slot, Spec = service.Spec }, true, false, null, []));
         foreach (var wanted in waiting.DistinctBy(each => (each.Service.Id, each.Replica.Slot)))
             if (wanted.Replica.Spec.Reservations is not null && FindHome(wanted) is { } home)
-                (_byNode[home.Id] = _byNode.GetValueOrDefault(home.Id) ?? []).Add(wanted);
+                Claim(home, wanted);
     }
 
     /// <summary>Ends the claim of a slot that has got its node.</summary>
@@ -29,6 +34,9 @@ internal sealed class KeptRoom
     public IEnumerable<Filter> FiltersOf(string serviceId, ServiceSpec spec) =>
         _byNode.Count == 0 || spec.Reservations is null ? []
         : [new Filter("has room only for waiting services with data there", node => Leaves(node, serviceId, spec))];
+
+    private void Claim(Node node, Wanted wanted) =>
+        (_byNode[node.Id] = _byNode.GetValueOrDefault(node.Id) ?? []).Add(wanted);
 
     private Node? FindHome(Wanted wanted)
     {

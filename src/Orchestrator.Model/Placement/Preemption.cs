@@ -35,10 +35,9 @@ internal sealed class Preemption(
         || (!PreviewNames.IsPreview(ServiceIds.StackOf(serviceId)) && state.Stacks.Keys.Any(PreviewNames.IsPreview));
 
     /// <summary>Returns whether the replica's priority is low enough to be stopped for the service.</summary>
-    public static bool IsBelow(ClusterState state, Replica replica, Placing placing) =>
-        PreviewNames.IsPreview(replica.Stack) ? !PreviewNames.IsPreview(ServiceIds.StackOf(placing.ServiceId))
-        : placing.Spec.Preempts
-            && state.Services.GetValueOrDefault(replica.ServiceId)?.Spec.Priority <= placing.Spec.Priority - Margin;
+    public static bool IsBelow(ClusterState state, Replica replica, string serviceId, ServiceSpec spec) =>
+        PreviewNames.IsPreview(replica.Stack) ? !PreviewNames.IsPreview(ServiceIds.StackOf(serviceId))
+        : spec.Preempts && state.Services.GetValueOrDefault(replica.ServiceId)?.Spec.Priority <= spec.Priority - Margin;
 
     /// <summary>Finds a node on which room can be made, and reserves this room for the replica. The caller must stop
     /// the replicas in <see cref="MadeRoom.Victims"/>. Returns null if no node can make room.</summary>
@@ -104,7 +103,7 @@ internal sealed class Preemption(
     public bool HasPreviews(Node node) =>
         state.ReplicasOn(node.Id).All.Values.Any(r => r.IsLive() && PreviewNames.IsPreview(r.Stack));
 
-    private bool MayStop(Replica replica, Placing placing) => IsBelow(state, replica, placing)
+    private bool MayStop(Replica replica, Placing placing) => IsBelow(state, replica, placing.ServiceId, placing.Spec)
         && !IsNew(replica) && !IsInReplacement(replica) && !rolledBack.Contains(replica.ServiceId)
         && !IsNeeded(replica, placing) && (!replica.MayBeImporting() || PreviewNames.IsPreview(replica.Stack));
 

@@ -79,7 +79,7 @@ internal sealed class PullPlaces(ClusterState state)
         .FirstOrDefault(n => placing.Refusal(_scheduler.CandidateOf(n).Without(LowerOn(n, placing))) is null);
 
     private IEnumerable<Replica> LowerOn(Node node, Placing placing) => state.ReplicasOn(node.Id).All.Values
-        .Where(r => r.IsLive() && Preemption.IsBelow(state, r, placing));
+        .Where(r => r.IsLive() && Preemption.IsBelow(state, r, placing.ServiceId, placing.Spec));
 
     /// <summary>Returns whether the replica has an ephemeral volume. Such a replica prefers its last node, because its
     /// data is there, but may also start elsewhere without the data.</summary>

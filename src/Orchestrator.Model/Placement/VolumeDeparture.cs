@@ -1,81 +1,136 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Placement;
 
-/// <summary>Volumes that leave a node together, because the same replicas use them.</summary>
-/// <param name="To">Null if no other node can run all of these replicas.</param>
-public sealed record VolumeDeparture(IReadOnlyList<string> Volumes, IReadOnlyList<string> ServiceIds, Node? To)
+/// <summary>Volumes that must leave a node together, because the same replicas use them.</summary>
+public sealed class VolumeDeparture
 {
-    /// <summary>Lists the data that a drain would leave behind. A standby needs no move, and the files of a global
-    /// service belong to their node.</summary>
-    /// <param name="avoided">The ids of nodes that get no data.</param>
-    public static List<VolumeDeparture> From(ClusterState state, Node node, IReadOnlySet<string> avoided)
+    // Each target is asked for its free room.
+    private const int MaxTargets = 8;
+
+    private readonly ClusterState _state;
+    private readonly List<DataUse> _uses;
+    private readonly IReadOnlyList<VolumeDeparture> _earlier;
+
+    /// <param name="earlier">The departures that take their room first.</param>
+    internal VolumeDeparture(ClusterState state, Node from, List<DataUse> uses, IReadOnlyList<VolumeDeparture> earlier)
     {
-        var targets = state.Nodes.Values.Where(other => other.Id != node.Id && !avoided.Contains(other.Id)).ToList();
-        return FindGroups(state, node).ConvertAll(group => new VolumeDeparture(
-            [.. group.Select(use => use.Volume).Distinct()], [.. group.Select(use => use.Service.Id).Distinct()],
-            ChooseNode(state, node, targets, [.. group.Select(use => (use.Service, use.Slot)).Distinct()])));
+        (_state, From, _uses, _earlier) = (state, from, uses, earlier);
+        Volumes = [.. uses.Select(use => FindOutermost(use.Volume.Name)).Distinct()];
+        Slots = [.. uses.DistinctBy(use => (use.Service.Id, use.Slot)).Select(use => (use.Service, use.Slot))];
     }
 
-    /// <summary>Returns the volume, followed by those that its replicas need on the same node.</summary>
-    public static List<string> Together(ClusterState state, Node node, string volume) =>
+    public Node From { get; }
+
+    /// <summary>A path within another one is left out, because it travels with that.</summary>
+    public IReadOnlyList<string> Volumes { get; }
+
+    public IEnumerable<Service> Services => Slots.Select(each => each.Service).DistinctBy(service => service.Id);
+
+    /// <summary>The nodes that can run all replicas, the best one first.</summary>
+    public IReadOnlyList<Node> Targets => field ??= FindTargets();
+
+    /// <summary>The reason why the volumes cannot leave, as far as the state shows it. Otherwise it is null.</summary>
+    public string? Obstacle => _uses.Select(FindObstacle).FirstOrDefault(text => text is not null)
+        ?? (Targets.Count > 0 ? null : $"no other node can run {string.Join(" and ", Services.Select(s => s.Id))}");
+
+    /// <summary>The error of the last attempt, or null.</summary>
+    public string? Failure => Copies.Select(copy => copy.MoveFailure).FirstOrDefault(text => text.Length > 0);
+
+    /// <summary>The names of the volumes and the nodes about which <see cref="Choose"/> asks.</summary>
+    public IEnumerable<(string Volume, string NodeId)> Questions =>
+        from node in Obstacle is null ? Targets.Prepend(From) : []
+        from volume in Volumes
+        select (volume, node.Id);
+
+    internal IReadOnlyList<(Service Service, int Slot)> Slots { get; }
+
+    internal IEnumerable<VolumeCopy> Copies => Volumes.Select(name => _state.Volumes[name].On(From.Id)!);
+
+    internal IEnumerable<Replica> Replicas => Volumes
+        .SelectMany(name => VolumeNames.Users(_state.ReplicasOn(From.Id), name)).DistinctBy(replica => replica.Id);
+
+    /// <summary>Returns a text such as "volume shop_data".</summary>
+    public string Describe() => string.Join(
+        " and ", Volumes.Select(name => MountedData.Describe(_state.Volumes[name].PresentName())));
+
+    public string DescribeStay(string reason) => $"{Describe()} cannot leave {From.Hostname}, because {reason}";
+
+    /// <summary>Returns the best node whose disk has room, or else the reason why there is none.</summary>
+    /// <param name="roomOf">Returns null if the node has not answered.</param>
+    public (Node? To, long Bytes, string? Obstacle) Choose(Func<string, string, VolumeRoom?> roomOf)
+    {
+        var rooms = Questions.ToLookup(each => each.NodeId, each => roomOf(each.Volume, each.NodeId) ?? new());
+        var bytes = rooms[From.Id].Sum(room => room.SizeBytes);
+        string? WhyNot(Node node) => rooms[node.Id].Select(room => room.Problem.Length > 0 ? room.Problem
+                : room.FreeBytes > 0 && room.FreeBytes < bytes
+                    ? $"it has {Amount.Bytes(bytes)}, and {node.Hostname} has only {Amount.Bytes(room.FreeBytes)} free"
+                    : null)
+            .FirstOrDefault(text => text is not null);
+        return Obstacle is { } obstacle ? (null, bytes, obstacle)
+            : Targets.FirstOrDefault(node => WhyNot(node) is null) is { } to ? (to, bytes, null)
+            : (null, bytes, WhyNot(Targets[0]));
+    }
+
+    /// <summary>Returns the change that would end the move, for those who try it without any files.</summary>
+    internal List<Operation> Imagine(Node to) =>
     [
-        .. FindGroups(state, node).Where(group => group.Exists(use => use.Volume == volume))
-            .SelectMany(group => group, (_, use) => use.Volume).Prepend(volume).Distinct(),
+        .. from name in Volumes
+           where _state.Volumes[name].On(to.Id) is { LeftBehind: false }
+           select new Operation { ForgetVolume = new ForgetVolume { Name = name, NodeId = to.Id } },
+        .. from name in Volumes
+           let release = new ReleaseVolume { Name = name, NodeId = From.Id, MovedTo = to.Id, Arrival = "imagined" }
+           select new Operation { ReleaseVolume = release },
     ];
 
-    /// <summary>Returns the reason why the volumes cannot leave the node, or null if they can.</summary>
-    public string? FindObstacle(Node from) => To is not null ? null
-        : $"volume {Volumes[0]} cannot leave {from.Hostname}, because no other node can run "
-            + $"{string.Join(" and ", ServiceIds)}; make room, or drain the node without --move-volumes";
+    internal bool Has(string volume) =>
+        Volumes.Any(own => own == volume || (DataPaths.IsPath(own) && DataPaths.IsWithin(volume, own)));
 
-    private static List<List<(string Volume, Service Service, int Slot)>> FindGroups(ClusterState state, Node node)
+    private string FindOutermost(string name) => !DataPaths.IsPath(name) ? name
+        : JoinedPaths.RecordsAt(_state, name, withInner: false)
+            .FirstOrDefault(outer => outer.On(From.Id) is { LeftBehind: false })?.Name ?? name;
+
+    private string? FindObstacle(DataUse use) => use.Copy.Kind switch
     {
-        var groups = new List<List<(string Volume, Service Service, int Slot)>>();
-        foreach (var use in FindUses(state, node))
-        {
-            var joined = groups.FindAll(group => group.Exists(other => other.Volume == use.Volume
-                || (other.Service.Id, other.Slot) == (use.Service.Id, use.Slot)));
-            groups.RemoveAll(joined.Contains);
-            groups.Add([.. joined.SelectMany(group => group), use]);
-        }
-        return groups;
-    }
+        PathKind.PathDevice => $"{use.Volume.Name} is on a block device",
+        PathKind.PathChangedFile when DataPaths.IsPath(use.Volume.Name) && Volumes.Contains(use.Volume.Name) =>
+            $"{use.Volume.Name} is a single file",
+        _ => DataRules.WhyNotStart(_state, use.Volume, use.Copy)?.Problem,
+    };
 
-    private static IEnumerable<(string Volume, Service Service, int Slot)> FindUses(ClusterState state, Node node) =>
-        from volume in state.Volumes.Values
-        let copy = volume.On(node.Id)
-        where copy is { Filled: true, LeftBehind: false, Standby: null } && copy.IsOnlyHere()
-        from user in copy.Users
-        let service = state.Services.GetValueOrDefault(user.ServiceId)
-        where service is { Spec.Mode: not ServiceMode.Global } && UseRecords.IsAsked(service, user)
-        select (volume.Name, service, user.Slot);
-
-    private static Node? ChooseNode(
-        ClusterState state, Node from, List<Node> targets, List<(Service Service, int Slot)> slots)
+    private List<Node> FindTargets()
     {
-        var first = slots[0].Service;
-        var ranking = new Scheduler(state);
+        var (first, ranking) = (Slots[0].Service, new Scheduler(_state));
         var placing = new Placing(ranking, first.Id, first.Spec);
-        return targets.Where(node => slots.TrueForAll(each => HasOtherData(state, each, from, node)))
-            .OrderBy(node => placing.RankOf(ranking.CandidateOf(node)))
-            .FirstOrDefault(node => Fits(new Scheduler(state), slots, node));
+        return
+        [
+            .. _state.Nodes.Values.Where(node => node.Id != From.Id && HasNoOtherFiles(node) && HasRestOfData(node))
+                .OrderBy(node => placing.RankOf(ranking.CandidateOf(node))).Where(Fits).Take(MaxTargets),
+        ];
     }
+
+    private bool HasNoOtherFiles(Node node) => Volumes.Select(name => _state.Volumes[name])
+        .All(volume => volume.On(node.Id) is not { LeftBehind: false } other || volume.IsStale(other));
 
     // A restore may have brought one volume of a slot to another node, and the rest must follow it.
-    private static bool HasOtherData(ClusterState state, (Service Service, int Slot) user, Node from, Node to) =>
-        VolumeNames.Tying(user.Service.Stack, user.Service.Spec, user.Slot)
-            .Select(name => state.Volumes.GetValueOrDefault(name)?.Of(user.Service.Id, user.Slot))
-            .All(copy => copy is not { Filled: true } || !copy.IsOnlyHere() || copy.NodeId == from.Id
-                || copy.NodeId == to.Id);
+    private bool HasRestOfData(Node node) => Slots.All(each =>
+        VolumeNames.Tying(each.Service.Stack, each.Service.Spec, each.Slot)
+            .Select(name => _state.Volumes.GetValueOrDefault(name)?.Of(each.Service.Id, each.Slot))
+            .All(copy => copy is not { Filled: true } || !copy.IsOnlyHere() || copy.NodeId == From.Id
+                || copy.NodeId == node.Id));
 
     // The replicas arrive together, so each one's neighbours still run on the old node.
-    private static bool Fits(Scheduler scheduler, List<(Service Service, int Slot)> slots, Node node) =>
-        slots.TrueForAll(each =>
-        {
-            var spec = each.Service.Spec.Clone();
-            spec.Affinity.Clear();
-            return scheduler.PlaceOn(each.Service.Id, spec, node).Placed.Count > 0;
-        });
+    private bool Fits(Node node)
+    {
+        var scheduler = new Scheduler(_state);
+        return _earlier.Where(other => other.Targets.Count > 0 && other.Targets[0].Id == node.Id).Append(this)
+            .SelectMany(departure => departure.Slots).All(each =>
+            {
+                var spec = each.Service.Spec.Clone();
+                spec.Affinity.Clear();
+                return scheduler.PlaceOn(each.Service.Id, spec, node).Placed.Count > 0;
+            });
+    }
 }

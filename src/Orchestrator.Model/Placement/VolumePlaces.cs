@@ -28,6 +28,13 @@ internal sealed class VolumePlaces(ClusterState state)
 
     private SleeperRoom Sleepers => field ??= new SleeperRoom(state);
 
+    public IReadOnlyList<VolumeDeparture> Departures => field ??= VolumeDepartures.Of(state);
+
+    /// <summary>Returns the move for which a slot must wait, also if it only reads or joins these files.</summary>
+    public VolumeDeparture? FindDeparture(Service service, ServiceSpec spec, int slot) =>
+        spec.Mode != ServiceMode.Global && Concern(service, spec, slot) && Departures.Count > 0
+            ? FindDeparture(BoundTo(service, spec, slot, null)) : null;
+
     /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
     public bool Concern(Service service, ServiceSpec spec, int slot) =>
         VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
@@ -230,6 +237,9 @@ internal sealed class VolumePlaces(ClusterState state)
         Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Filter> avoided)
     {
         var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
+        if (spec is { Replicas: > 1, Reservations: { } each } && CommonVolumes.Of(state, wanted.Service.Stack, spec).Any())
+            wishes.Insert(0, new("too small for all replicas", c =>
+                c.FreeNanoCpus >= each.NanoCpus * spec.Replicas && c.FreeMemoryBytes >= each.MemoryBytes * spec.Replicas));
         if (spec.HasStandby())
             wishes.Add(new("without btrfs", c => c.Node.Description.KeepsStandbys));
         if (homeId is null)
@@ -255,8 +265,9 @@ internal sealed class VolumePlaces(ClusterState state)
         var nodes = free.Aggregate((a, b) => a.Intersect(b, StringComparer.Ordinal)).Select(id => state.Nodes.GetValueOrDefault(id)).OfType<Node>().ToList();
         if (nodes.Count == 0)
             return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs)) + AdviceToUnite(bound)));
-        // A failed handover must not leave the service stopped, so it runs here again until the drain's deadline.
-        if (spec.HasStandby() && nodes is [var owner] && AwaitsStandby(bound, owner, scheduler.State.NowMs))
+        // A failed handover or move must not leave the service stopped, so it runs here again until the deadline.
+        if (nodes is [var owner] && (spec.HasStandby() ? AwaitsStandby(bound, owner, scheduler.State.NowMs)
+            : AwaitsDeparture(bound, owner, scheduler.State.NowMs)))
             avoided = [.. avoided, Filter.EvenIfDrained];
         var (best, refusals) = scheduler.PlaceAmong(serviceId, spec, nodes, avoided);
         if (best is not null)
@@ -270,6 +281,12 @@ internal sealed class VolumePlaces(ClusterState state)
             ?? AdviceForFile(bound[0], refusals) ?? WayOut(bound[0], refusals);
         return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
+
+    private VolumeDeparture? FindDeparture(List<Bound> bound) => Departures.FirstOrDefault(departure => bound.Exists(
+        each => departure.Has(each.Volume) && each.Copies.Exists(copy => copy.NodeId == departure.From.Id)));
+
+    private bool AwaitsDeparture(List<Bound> bound, Node node, long nowMs) => node.MovesVolumes
+        && (node.DrainDeadlineMs == 0 || nowMs < node.DrainDeadlineMs) && FindDeparture(bound) is not null;
 
     private bool AwaitsStandby(List<Bound> bound, Node owner, long nowMs) =>
         (owner.DrainDeadlineMs == 0 || nowMs < owner.DrainDeadlineMs) && bound.SelectMany(b => b.Copies)
@@ -329,7 +346,7 @@ internal sealed class VolumePlaces(ClusterState state)
 
     private string WayOut(Bound bound, IReadOnlyList<Filter?> refusals) =>
         bound.Copies[0].Kind == PathKind.PathDevice ? "; if all nodes share its device, add x-orc-shared to the mount"
-        : refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
+        : refusals.Contains(Filter.NotDrained) ? "; a drain without --leave-volumes takes it elsewhere"
         : !refusals.All(r => r == Filter.Ready) ? ""
         : state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true
             || RestoreAdvice.HasSeveral(Find(bound.Volume)!)

@@ -28,19 +28,19 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
         return Describe(machines, after, quorum is null ? [] : [quorum]);
     }
 
-    /// <summary>The nodes are drained one right after the other. The speed of the stops decides which replica is placed
+    /// <summary>The nodes are drained together. The speed of the stops decides which replica is placed
     /// first, and small ones can split up the room that a large one needs. So this is the worse of two orders.
     /// </summary>
     /// <param name="deadlineMs">The time after which the remaining replicas stop, if there is one.</param>
-    public Forecast Drain(IReadOnlyList<Node> nodes, long? deadlineMs = null, bool movesVolumes = false)
+    public Forecast Drain(IReadOnlyList<Node> nodes, long? deadlineMs = null, bool leavesVolumes = false)
     {
         var departure = new Departure(IdsOf(nodes), IsDrain: true);
-        var forecast = Drain(departure, nodes, deadlineMs, movesVolumes);
+        var forecast = Drain(departure, nodes, deadlineMs, leavesVolumes);
         var leaving = nodes.SelectMany(node => state.ReplicasOn(node.Id).All.Values).Where(each => each.IsLive())
             .ToList();
         if (leaving.Count is > 1 and <= MaxReplicasInTurn && leaving.Exists(each => each.Spec.Reservations is not null))
             forecast = ChooseWorse(
-                forecast, Drain(departure with { IsInTurn = true }, nodes, deadlineMs, movesVolumes));
+                forecast, Drain(departure with { IsInTurn = true }, nodes, deadlineMs, leavesVolumes));
         forecast.Stops.Add(ForecastText.ListStops(forecast));
         return forecast;
     }
@@ -55,16 +55,10 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
         return inTurn;
     }
 
-    private Forecast Drain(Departure departure, IReadOnlyList<Node> nodes, long? deadlineMs, bool movesVolumes)
+    private Forecast Drain(Departure departure, IReadOnlyList<Node> nodes, long? deadlineMs, bool leavesVolumes)
     {
         var after = _before.Cluster.With(departure);
-        var refusals = new List<string>();
-        foreach (var node in nodes)
-        {
-            if (movesVolumes && after.MoveVolumes(node) is { } refusal)
-                refusals.Add(refusal);
-            after.Drain(node, deadlineMs);
-        }
+        var refusals = after.Drain(nodes, deadlineMs, leavesVolumes);
         after.Run();
         var forecast = Describe(new MachineSet(nodes, []), after, []);
         forecast.Refusals.Add(refusals);

@@ -1,5 +1,7 @@
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Standbys;
@@ -18,6 +20,7 @@ internal sealed class ImaginedCluster
 
     private readonly ImaginedAgents _agents;
     private readonly List<ImaginedFailover> _failovers = [];
+    private List<Operation> _switch = [];
     private ClusterState? _reconciled;
     private long _nowMs, _givenUpMs;
     private long? _wakeMs;
@@ -64,32 +67,22 @@ internal sealed class ImaginedCluster
         return (copy, copy.State.Services[run ?? idle.Id]);
     }
 
-    public void Drain(Node node, long? deadlineMs)
+    /// <returns>The reasons why the data could not follow, for which the real drain would be refused.</returns>
+    public List<string> Drain(IReadOnlyList<Node> nodes, long? deadlineMs, bool leavesVolumes)
     {
-        var update = new UpdateNode { NodeId = node.Id, Availability = Availability.Drain };
-        if (deadlineMs is { } limit)
-            update.DrainDeadlineMs = limit;
-        Do([new Operation { UpdateNode = update }]);
-        Reconcile();
-    }
-
-    /// <summary>Moves the data away as <c>--move-volumes</c> does.</summary>
-    /// <returns>The reason why that would be refused, or null.</returns>
-    public string? MoveVolumes(Node from)
-    {
-        while (VolumeDeparture.From(State, from, Departure.NodeIds) is [var next, ..] all)
+        var drains = nodes.Select(node => new UpdateNode
         {
-            if (all.Select(each => each.FindObstacle(from)).FirstOrDefault(text => text is not null) is { } obstacle)
-                return obstacle;
-            var holds = next.Volumes
-                .Select(name => new HoldVolume { Name = name, NodeId = from.Id, Reason = "moves", Stop = true });
-            var releases = next.Volumes.Select(name =>
-                new ReleaseVolume { Name = name, NodeId = from.Id, MovedTo = next.To!.Id, Arrival = "forecast" });
-            if (!Take(holds.Select(hold => new Operation { HoldVolume = hold }))
-                || !Take(releases.Select(release => new Operation { ReleaseVolume = release })))
-                return $"volume {next.Volumes[0]} cannot be moved now; `orc volume ls` shows its state";
-        }
-        return null;
+            NodeId = node.Id, Availability = Availability.Drain, MovesVolumes = !leavesVolumes,
+        }).ToList();
+        if (deadlineMs is { } limit)
+            drains.ForEach(drain => drain.DrainDeadlineMs = limit);
+        var before = State;
+        Do(drains.ConvertAll(drain => new Operation { UpdateNode = drain }));
+        return
+        [
+            .. MoveChecks.Of(before, State, ChangeFacts.None, isReturn: false)
+                .Where(finding => finding.Weight == FindingWeight.Refusal).Select(finding => finding.Describe()),
+        ];
     }
 
     /// <summary>Lets time pass until the departure has no further effects. The steps grow while nothing leaves.
@@ -111,16 +104,10 @@ internal sealed class ImaginedCluster
 
     public StandbyFacts ReadStandbys() => Standbys.Report(State, _nowMs - Facts.NowMs, SilenceOf);
 
-    private bool Take(IEnumerable<Operation> step)
-    {
-        var isTaken = Do([.. step]);
-        Settle();
-        return isTaken;
-    }
-
     private void Settle()
     {
-        while (Departure.HasLeader && _rounds < MaxRounds && (Lead() || Do(_agents.Work(State, _nowMs))))
+        while (Departure.HasLeader && _rounds < MaxRounds
+            && (Lead() || Do(_agents.Work(State, _nowMs)) || MoveVolumes()))
             _rounds++;
     }
 
@@ -151,6 +138,25 @@ internal sealed class ImaginedCluster
         if (_givenUpMs != _nowMs)
             (lost, _givenUpMs) = (lost.Concat(LostReplicas.Next(State, SilenceOf)), _nowMs);
         return [.. lost.Select(each => new Operation { OrphanReplica = new OrphanReplica { ReplicaId = each.Id } })];
+    }
+
+    // One call stops the replicas, and the next one switches their volumes.
+    private bool MoveVolumes()
+    {
+        if (_switch is [_, ..] releases)
+        {
+            _switch = [];
+            return Do(releases);
+        }
+        var all = VolumeDepartures.Of(State);
+        if (all.FirstOrDefault(each => Departure.Spares(each.From) && VolumeDepartures.MayBegin(State, each, all)
+            && Departure.Spares(each.Targets[0])) is not { } next)
+            return false;
+        _switch = next.Imagine(next.Targets[0]);
+        return Do([.. next.Volumes.Select(name => new Operation
+        {
+            HoldVolume = new HoldVolume { Name = name, NodeId = next.From.Id, Reason = "moves", Stop = true },
+        })]);
     }
 
     private bool TendStandbys()

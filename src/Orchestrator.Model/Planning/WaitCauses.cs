@@ -41,6 +41,8 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
             && StandbyPlan.HandoverObstacle(group, cluster.ReadStandbys()) is { } obstacle)
             return new WaitCause(
                 $"volume {volume} cannot be handed over: {obstacle}", "let another worker take its standby");
+        if (replica.WhyWaiting() == ReplicaReason.DataStays)
+            return new WaitCause(replica.Message, "make room on another worker, or add --leave-volumes to stop it");
         // The replicas leave in turn, so only one of them names the cause.
         var first = State.ReplicasOf(service.Id).All
             .FirstOrDefault(each => each.IsLive() && each.WhyWaiting() == ReplicaReason.KeptAvailable) ?? replica;
@@ -66,7 +68,8 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
         if (Departure.IsDrain)
             return new WaitCause(
                 $"volume {volume} stays on {node.Hostname}",
-                $"to let it run elsewhere, run `orc volume move {volume} NODE --stop`, or drain with --move-volumes");
+                node.MovesVolumes ? "drain without --deadline, so that it can follow"
+                    : "to let it run elsewhere, drain without --leave-volumes");
         if (FindGroup(volume) is { } group)
             return OfStandby(volume, group);
         var remedy = DataPaths.IsPath(volume) ? "keep the files in a named volume with x-orc-standby, or back them up"

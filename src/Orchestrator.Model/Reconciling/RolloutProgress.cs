@@ -267,6 +267,7 @@ internal sealed class RolloutProgress
     /// still starting or has failed.</summary>
     private bool IsUnfinished(SlotView view) =>
         Newest(view) is { } newest && IsCurrent(newest) && !newest.IsServing() && !Rests(view)
+        && newest.WhyWaiting() != ReplicaReason.DataMoves
         && (newest.State() != ReplicaState.Complete || RestartRule.IsFailure(newest, _service.Spec.Restart));
 
     // Returns whether the slot counts as being replaced. The update policy limits how many slots may be replaced at

@@ -91,12 +91,25 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// method writes the reason into the replica's message.</summary>
     public bool MayGo(Service service, Replica replica)
     {
+        if (StaysForData(service, replica))
+            return false;
         // No successor can come while a whole site shuts down.
         var may = (IsUrgent(replica) && state.Ranking.Count == 0)
             || DisruptionBudget.Allows(state, service, replica, _leaving);
         if (!may)
             Explain(replica, Explanation.KeptAvailable(DisruptionBudget.Explain(state, service)));
         return may;
+    }
+
+    /// <summary>Returns whether the replica runs on until its volumes have moved, and writes that into its message.
+    /// </summary>
+    public bool StaysForData(Service service, Replica replica)
+    {
+        if (FindDeparture(service, replica) is not { } departure || departure.From.Id != replica.NodeId)
+            return false;
+        Explain(replica, (departure.Obstacle ?? departure.Failure) is { } reason
+            ? Explanation.DataStays(departure, reason) : Explanation.DataMoves(departure));
+        return true;
     }
 
     public void Remove(Replica replica) => _operations.Add(new() { RemoveReplica = new() { ReplicaId = replica.Id } });
@@ -160,11 +173,17 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// node.</summary>
     public void Hold(Wanted wanted, Explanation why)
     {
+        if (why.Reason == ReplicaReason.NoNode && FindDeparture(wanted.Service, wanted.Replica) is { } departure)
+            why = (departure.Obstacle ?? departure.Failure) is { } reason
+                ? Explanation.NoNode(departure.DescribeStay(reason)) : Explanation.DataMoves(departure);
         if (!wanted.IsNew)
             Explain(wanted.Replica, why);
         else
             Create(wanted, "", why.With(ChosenLast(wanted)));
     }
+
+    private VolumeDeparture? FindDeparture(Service service, Replica replica) =>
+        _volumes.FindDeparture(service, PlacementRules.For(service, replica), replica.Slot);
 
     // Explains to users why the next attempt is made on another node.
     private string ChosenLast(Wanted wanted) => wanted.Replica.NotBeforeMs > nowMs && LastNode(wanted) is { } node
@@ -183,8 +202,13 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     /// <summary>Returns a scheduler that leaves the waiting slots their room. Call it after all have asked for a node.
     /// </summary>
-    public Scheduler CreateScheduler(ClusterState seen) =>
-        new Scheduler(seen.At(nowMs)) { Kept = _kept ??= new KeptRoom(state, _wanted.Concat(_delayed)) };
+    public Scheduler CreateScheduler(ClusterState seen) => new Scheduler(seen.At(nowMs))
+    {
+        Kept = _kept ??= new KeptRoom(
+            state, _wanted.Concat(_delayed),
+            state.Nodes.Values.Any(node => node.MovesVolumes)
+                ? _volumes.Departures.Where(departure => departure.From.MovesVolumes) : []),
+    };
 
     public void PlaceAll()
     {

@@ -260,6 +260,8 @@ internal sealed partial class ServiceRound(
             round.Explain(old, Explanation.WaitsForStandby(standby));
             return;
         }
+        if (round.StaysForData(service, old))
+            return;
         if (RunsAlone(view))
         {
             // Call MayGo first, because it also explains to users why the replica stays. If the slot's replica does not

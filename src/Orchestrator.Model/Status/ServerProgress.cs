@@ -31,6 +31,8 @@ internal static class ServerProgress
         };
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
+        if (FindDataWait(service, found, replicas, waiting) is { } moving)
+            return moving;
         if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
             && !service.IsPausedByFailure()
             && missing.TrueForAll(replica => service.HasWorked(SlotOf(replica, replicas))))
@@ -83,6 +85,21 @@ internal static class ServerProgress
 
     public static bool IsDone(Replica replica, ServiceSpec spec) =>
         replica.State() == ReplicaState.Complete && spec.IsJob();
+
+    // A copy takes as long as its data needs, and a failed one is soon tried again.
+    private static ServiceProgress? FindDataWait(
+        Service service, ServiceProgress found, IEnumerable<Replica> replicas, WaitSoFar waiting)
+    {
+        var held = replicas.FirstOrDefault(replica => replica.ServiceId == service.Id && replica.IsLive()
+            && replica.Reason is ReplicaReason.DataMoves or ReplicaReason.DataStays);
+        return held is null ? null : found with
+        {
+            Outcome = held.Reason == ReplicaReason.DataMoves ? Outcome.Working
+                : waiting.IsLong ? Outcome.Failed : Outcome.Waiting,
+            AwaitsData = true,
+            Detail = $"{ReplicaText.Name(held)}: {ReplicaText.OneLine(held.Message)}",
+        };
+    }
 
     // Such a replica has no node between the end of the owner's lease and the promotion of the standby.
     private static bool AwaitsFailover(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>

@@ -34,6 +34,9 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     /// </summary>
     public bool AwaitsGuess { get; init; }
 
+    /// <summary>True if its volumes must move to another node first.</summary>
+    public bool AwaitsData { get; init; }
+
     /// <summary>True if the wait asks only for the start of the replicas, and more is not yet known.</summary>
     public bool OnlyStarted { get; init; }
 

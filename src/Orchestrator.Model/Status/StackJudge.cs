@@ -101,11 +101,12 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
             missing);
     }
 
-    // The services that depend on a job can start only when it is complete, and then need the full time.
+    // The services that depend on a job can start only when it is complete, and then need the full time. So do those
+    // whose data has moved.
     private void BeginAgainAfterJobs(IReadOnlyList<ServiceProgress> services, TimeSpan now)
     {
         var done = services.Count(s => s is { IsJob: true, Outcome: Outcome.Up });
-        if (done > _jobsDone && limit is null)
+        if ((done > _jobsDone || services.Any(s => s is { AwaitsData: true, Outcome: Outcome.Working })) && limit is null)
             _began = now;
         _jobsDone = done;
     }

@@ -12,7 +12,7 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
         var awaited = judged.Where(status => !started.Contains(status.Service.Name))
             .SelectMany(status => status.Service.Spec.DependsOn).Select(needed => needed.Service).ToHashSet();
         return found.ConvertAll(service => started.Contains(service.Name) && !awaited.Contains(service.Name)
-            && service.Outcome is Outcome.Waiting or Outcome.Working or Outcome.Failed ? AsStarted(service) : service);
+            && !service.AwaitsData && service.Outcome is Outcome.Waiting or Outcome.Working or Outcome.Failed ? AsStarted(service) : service);
     }
 
     private static ServiceProgress AsStarted(ServiceProgress service) => service with
@@ -32,6 +32,7 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
             .Where(replica => (replica.ServiceId, replica.SpecRevision) == (service.Id, service.SpecRevision))
             .Where(replica => replica.Observed?.StartedMs > 0 && replica.Desired == DesiredState.DesiredRunning)
             .Select(replica => replica.Slot).Distinct();
-        return slots.Count() >= status.Asked && change.LeftVersion(service) is null && !service.HasNoTraffic();
+        return slots.Count() >= status.Asked && status.Misplaced == 0 && change.LeftVersion(service) is null
+            && !service.HasNoTraffic();
     }
 }

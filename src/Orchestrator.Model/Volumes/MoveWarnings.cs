@@ -20,7 +20,7 @@ public static class MoveWarnings
     private static string? FindNextStep(ClusterState state, Service service, int slot, Node target)
     {
         if (!NodeRules.Allows(service, target, state.Cluster))
-            return $"its constraints allow {target.Hostname}";
+            return $"its constraints allow {target.Hostname}, or its data has followed them to another node";
         var isApart = VolumeNames.Tying(service.Stack, service.Spec, slot)
             .Select(other => state.Volumes.GetValueOrDefault(other)?.Of(service.Id, slot))
             .Any(copy => copy is not null && copy.IsOnlyHere() && copy.NodeId != target.Id);

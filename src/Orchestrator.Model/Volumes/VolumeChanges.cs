@@ -158,9 +158,19 @@ internal static class VolumeChanges
         volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
         IdentityChanges.Continue(draft, volume.On(release.MovedTo)!, copy.Identity);
         EndBackOffs(draft, copy);
+        RenewDeadlines(draft, copy);
         copy.LeaveBehind();
         if (DataPaths.IsPath(release.Name))
             PathChanges.MoveNested(draft, release);
+        return null;
+    }
+
+    public static Refusal? NoteFailure(Draft draft, NoteMoveFailure note)
+    {
+        if (draft.Level < FormatLevel.Eighth)
+            return Refuse.Conflict(LevelErrors.TooEarly("the failure of a move"));
+        if (draft.Volume(note.Name)?.On(note.NodeId) is not null)
+            draft.Edit(note.Name).On(note.NodeId)!.MoveFailure = note.Failure;
         return null;
     }
 
@@ -251,6 +261,18 @@ internal static class VolumeChanges
         {
             var next = replica.Copy();
             next.NotBeforeMs = draft.NowMs;
+            draft.Put(next);
+        }
+    }
+
+    /// <summary>A copy takes as long as its data needs, so the time limit of a rollout begins anew after it.</summary>
+    private static void RenewDeadlines(Draft draft, VolumeCopy copy)
+    {
+        var waiting = copy.Users.SelectMany(user => draft.ReplicasOf(user.ServiceId).Slot(user.Slot).All)
+            .Where(replica => replica.IsLive() && replica.Reason == ReplicaReason.DataMoves);
+        foreach (var next in waiting.Select(replica => replica.Copy()).ToList())
+        {
+            next.BegunMs = draft.NowMs;
             draft.Put(next);
         }
     }

@@ -3,10 +3,12 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 using Xunit;
 
 namespace Orchestrator.Tests.Model;
@@ -23,6 +25,8 @@ internal sealed class FakeCluster
     private readonly Dictionary<string, Dictionary<string, ReplicaState>> _containers = [];
     private readonly Dictionary<string, long> _cut = [];
     private readonly Dictionary<(string Replica, string Network), string> _addresses = [];
+    private VolumeDeparture? _moving;
+    private int _copied;
     private ulong _seed;
     private long _setMs;
 
@@ -44,6 +48,9 @@ internal sealed class FakeCluster
 
     /// <summary>True if a node that is cut off is first silent. Otherwise it is down at once.</summary>
     public bool HasShippedTimes { get; set; }
+
+    /// <summary>The number of steps for which the leader copies volumes before it stops their replicas.</summary>
+    public int CopySteps { get; set; } = 1;
 
     public ChangeResult Propose(params IEnumerable<Operation> operations) =>
         Propose(new Change { NowMs = NowMs, Operations = { operations } });
@@ -128,6 +135,7 @@ internal sealed class FakeCluster
         var reports = _containers.Keys.Where(n => !_cut.ContainsKey(n)).SelectMany(Work).ToList();
         if (reports.Count > 0)
             Do(reports);
+        MoveVolumes();
         Reconcile();
     }
 
@@ -152,7 +160,7 @@ internal sealed class FakeCluster
             Step();
             var isWatched = patienceMs >= ProofMs && State.Services.Values.Any(IsWatched);
             var untilMs = NowMs + Math.Max(patienceMs, isWatched ? WatchMs : 0);
-            if (before == (State.Revision, Containers()) && !(WakeMs <= untilMs))
+            if (before == (State.Revision, Containers()) && !(WakeMs <= untilMs) && _copied == 0)
                 return;
         }
         Assert.Fail("does not settle");
@@ -249,9 +257,10 @@ internal sealed class FakeCluster
         },
     };
 
-    public void Drain(string node, Availability availability = Availability.Drain, long? deadlineMs = null)
+    public void Drain(string node, Availability availability = Availability.Drain, long? deadlineMs = null,
+        bool movesVolumes = false)
     {
-        var update = new UpdateNode { NodeId = node, Availability = availability };
+        var update = new UpdateNode { NodeId = node, Availability = availability, MovesVolumes = movesVolumes };
         if (deadlineMs is { } limit)
             update.DrainDeadlineMs = limit;
         Do(new Operation { UpdateNode = update });
@@ -302,6 +311,27 @@ internal sealed class FakeCluster
         _containers.Values.SelectMany(c => c).Count(c => c.Value == ReplicaState.Running && State.Replicas.GetValueOrDefault(c.Key)?.ServiceId == serviceId);
 
     public int Containers() => _containers.Values.Sum(c => c.Count);
+
+    private void MoveVolumes()
+    {
+        if (_moving is { } moving)
+        {
+            if (moving.Volumes.Any(name => VolumeNames.Users(State.ReplicasOn(moving.From.Id), name).Any()))
+                return;
+            Do(moving.Imagine(moving.Targets[0]));
+            _moving = null;
+        }
+        var all = VolumeDepartures.Of(State);
+        var next = all.FirstOrDefault(each => each.Failure is null && VolumeDepartures.MayBegin(State, each, all));
+        _copied = next is null ? 0 : _copied + 1;
+        if (_copied <= CopySteps)
+            return;
+        (_moving, _copied) = (next, 0);
+        Do(next!.Volumes.Select(name => new Operation
+        {
+            HoldVolume = new HoldVolume { Name = name, NodeId = next.From.Id, Reason = "is being moved", Stop = true },
+        }));
+    }
 
     private bool IsWatched(Service service) =>
         service is { History.Count: > 0, Rollout.State: RolloutState.RolloutRunning }
@@ -436,12 +466,15 @@ internal sealed class FakeCluster
         return address;
     }
 
+    private bool IsLeft(string node) =>
+        State.Nodes[node].MovesVolumes && VolumeDepartures.Of(State).Any(each => each.From.Id == node);
+
     private void CheckPlacements(IEnumerable<Operation> operations)
     {
         foreach (var operation in operations)
         {
             var node = operation.AssignReplica?.NodeId ?? operation.CreateReplica?.NodeId ?? "";
-            if (node.Length > 0 && !StandbyGroups.Leaving(State, node).Any())
+            if (node.Length > 0 && !StandbyGroups.Leaving(State, node).Any() && !IsLeft(node))
                 Assert.Equal((NodeStatus.NodeReady, Availability.Active),
                     (State.Nodes[node].Status, State.Nodes[node].Availability));
         }

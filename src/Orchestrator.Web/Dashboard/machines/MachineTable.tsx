@@ -5,6 +5,8 @@ import type { Message } from "../api/types";
 import type { Metric, UsageOf } from "../api/usage";
 import { hasEnded, StateBadge, stateOfNode } from "../services/states";
 import { Action } from "../ui/Action";
+import type { Values } from "../ui/Form";
+import { CheckField } from "../ui/fields";
 import { formatBytes, formatNumber, formatPercent } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { Meter, Prose } from "../ui/marks";
@@ -81,30 +83,30 @@ export function DrainAction({ node }: { node: Machine }) {
   const wasLast = isLast();
   const live = [...clusterStore.value.replicas.values()].filter((each) => each.nodeId === node.id && !hasEnded(each));
   const hosted = [...new Set(live.map((replica) => replica.serviceId))].sort();
-  const change = async () => {
+  const change = async ({ leave }: Values) => {
     if (isLast() && !wasLast) throw new Error("no other machine takes replicas now; close this dialog, and look again");
-    await callApi("Api/UpdateNode", { node: node.hostname, availability: isDrained ? "ACTIVE" : "DRAIN" });
+    const availability = isDrained ? "ACTIVE" : "DRAIN";
+    await callApi("Api/UpdateNode", { node: node.hostname, availability, leavesVolumes: Boolean(leave) });
   };
   return (
     <Action
       label={label}
       title={`${label} ${node.hostname}?`}
-      command={() => ["node", label.toLowerCase(), node.hostname]}
+      command={({ leave }) => ["node", label.toLowerCase(), node.hostname, ...(leave ? ["--leave-volumes"] : [])]}
       run={change}
     >
-      {wasLast && <Notice tone="warn">No other machine takes replicas, so the services stop.</Notice>}
-      <p>
-        {isDrained
-          ? "The machine gets new replicas again."
-          : "The replicas move to other machines, and this one gets no new ones. Those that fit nowhere else stop."}
-      </p>
-      {!isDrained && hosted.length > 0 && <p>These services run here: {hosted.join(", ")}.</p>}
-      {!isDrained && !wasLast && <DrainStops nodeId={node.id} />}
-      {!isDrained && (
-        <p>
-          Only volumes with a standby move, too. A replica with another named volume here stops until you{" "}
-          <a href={linkTo("volumes")}>move that volume</a>. A volume without a name begins empty on the next machine.
-        </p>
+      {({ leave }) => (
+        <>
+          {wasLast && <Notice tone="warn">No other machine takes replicas, so the services stop.</Notice>}
+          <p>
+            {isDrained
+              ? "The machine gets new replicas again."
+              : "The replicas move to other machines with their data. Those without data that fit nowhere else stop."}
+          </p>
+          {!isDrained && hosted.length > 0 && <p>These services run here: {hosted.join(", ")}.</p>}
+          {!isDrained && <CheckField label="Leave the data here, and stop its services for now" name="leave" />}
+          {!isDrained && !wasLast && <DrainStops nodeId={node.id} leavesVolumes={Boolean(leave)} />}
+        </>
       )}
     </Action>
   );

@@ -12,7 +12,8 @@ export function SurvivalNote() {
   ) : null;
 }
 
-/** Names what the drain of a node would stop. */
-export function DrainStops({ nodeId }: { nodeId: string }) {
-  return <Warnings texts={useCall("Api/ForecastDrain", { nodes: [nodeId] }, 0).data?.stops ?? []} />;
+/** Names what the drain of a node would stop, and which data it would move. */
+export function DrainStops({ nodeId, leavesVolumes }: { nodeId: string; leavesVolumes: boolean }) {
+  const { data } = useCall("Api/ForecastDrain", { nodes: [nodeId], leavesVolumes, checks: true }, 0);
+  return <Warnings texts={data ? [...data.refusals, ...data.stops, ...data.warnings] : []} />;
 }

@@ -56,7 +56,32 @@ public sealed class VolumeSwitchTests : IAsyncLifetime
 
         await _cluster.RunsOnAsync("a");
         Assert.Equal(("a", "a"), NodesIn(_cluster.State));
-        Assert.Equal([Data, Log], _cluster["b"].Got(VolumeVerb.VolumeDecline).Select(call => call.Name).Order());
+        Assert.Equal([Data, Log], _cluster["b"].Got(VolumeVerb.VolumeDecline).Select(call => call.Name).ToHashSet().Order());
+
+        _cluster["b"].Refuses = _ => false;
+        Assert.Equal("is on b", await DrainAsync());
+    }
+
+    [Fact]
+    public async Task The_leader_moves_the_volumes_after_a_new_constraint()
+    {
+        var db = Specs.Service("db").Mount("data").Mount("log").With(spec => spec.Constraints.Add("node.hostname==b"));
+
+        await _cluster.DoAsync(Specs.Put(Specs.Stack("shop", db).WithItsVolumes()));
+
+        await _cluster.RunsOnAsync("b");
+        Assert.Equal(("b", "b"), NodesIn(_cluster.State));
+    }
+
+    [Fact]
+    public async Task A_drain_of_all_nodes_is_refused_before_anything_changes()
+    {
+        var request = new UpdateNodeRequest { Node = "a", DrainedToo = { "b" }, Availability = Availability.Drain };
+
+        var refusal = await RefusalAsync(() => _cluster.Api.UpdateNodeAsync(request, cancellationToken: Stop).ResponseAsync);
+
+        Assert.Contains("no other node can run shop/db", refusal, StringComparison.Ordinal);
+        Assert.All(_cluster.State.Nodes.Values, node => Assert.Equal(Availability.Active, node.Availability));
     }
 
     [Fact]
@@ -101,8 +126,13 @@ public sealed class VolumeSwitchTests : IAsyncLifetime
     private static (string, string) NodesIn(ClusterState state) =>
         (state.Volumes[Data].Of("shop/db", 1)!.NodeId, state.Volumes[Log].Of("shop/db", 1)!.NodeId);
 
-    private Task<string> DrainAsync() =>
-        LastStepAsync(_cluster.Api.MoveVolumesAway(new MoveVolumesAwayRequest { Node = "a" }, cancellationToken: Stop));
+    private async Task<string> DrainAsync()
+    {
+        await _cluster.Api.UpdateNodeAsync(
+            new UpdateNodeRequest { Node = "a", Availability = Availability.Drain }, cancellationToken: Stop);
+        return await LastStepAsync(
+            _cluster.Api.MoveVolumesAway(new MoveVolumesAwayRequest { Node = "a" }, cancellationToken: Stop));
+    }
 
     private Task<string> MoveAsync(string volume) => LastStepAsync(_cluster.Api.MoveVolume(
         new MoveVolumeRequest { Name = volume, To = "b", Stop = true }, cancellationToken: Stop));

@@ -33,7 +33,8 @@ public sealed class VolumeDepartureTests
         _shop.Cluster.AddNode("large");
 
         Assert.Equal(["shop_data > large"], Plan());
-        Assert.Equal(["shop_data > "], Plan(avoided: "large"));
+        _shop.Cluster.Drain("large");
+        Assert.Equal(["shop_data > "], Plan());
     }
 
     [Fact]
@@ -50,8 +51,12 @@ public sealed class VolumeDepartureTests
         Assert.Equal(["shop_log > c"], Plan());
     }
 
-    private IEnumerable<string> Plan(string avoided = "") =>
-        VolumeDeparture.From(_shop.Cluster.State, _shop.Cluster.State.Nodes["a"], new HashSet<string> { avoided })
-            .Select(each => $"{string.Join(' ', each.Volumes.Order(StringComparer.Ordinal))} > {each.To?.Id}")
-            .Order(StringComparer.Ordinal);
+    private IEnumerable<string> Plan()
+    {
+        _shop.Cluster.Drain("a", movesVolumes: true);
+        return from departure in VolumeDepartures.Of(_shop.Cluster.State)
+               let volumes = string.Join(' ', departure.Volumes.Order(StringComparer.Ordinal))
+               orderby volumes
+               select $"{volumes} > {string.Join(' ', departure.Targets.Select(node => node.Id))}";
+    }
 }

@@ -13,13 +13,13 @@ public sealed class DrainForecastTests
         var cluster = StartOnA(
             Specs.Service("web", 3), Specs.Service("search", 2).Reserve(0, 6144), Specs.Service("db").Mount("data"));
 
-        var forecast = cluster.AfterDrain("a");
+        var forecast = cluster.AfterDrain("a", leavesVolumes: true);
 
         Assert.Equal("Moves 3/3 b", forecast.Brief("web"));
         Assert.Equal(
             [
-                "shop/db stops, because volume shop_data stays on a; to let it run elsewhere, run `orc volume move "
-                + "shop_data NODE --stop`, or drain with --move-volumes",
+                "shop/db stops, because volume shop_data stays on a; to let it run elsewhere, drain without "
+                + "--leave-volumes",
                 "shop/search loses 1 of its 2 replicas, because no node fits: 1 node is drained; 1 node lacks 6 GiB to "
                 + "reserve; add a worker, or lower deploy.resources.reservations",
             ],
@@ -62,12 +62,12 @@ public sealed class DrainForecastTests
         Assert.Equal(stops == 0, forecast.Of("search").Reason.Contains("min-available", StringComparison.Ordinal));
     }
 
-    [Theory, InlineData(4096, "Moves 1/1 b", 0), InlineData(12_288, "Waits 0/1", 1)]
+    [Theory, InlineData(4096, "Moves 1/1 b", 0), InlineData(12_288, "Waits 1/1", 1)]
     public void Volumes_move_along_if_their_service_fits_elsewhere(long reservedMiB, string fate, int refusals)
     {
         var cluster = StartOnA(Specs.Service("db").Mount("data").Reserve(0, reservedMiB));
 
-        var forecast = cluster.AfterDrain("a", movesVolumes: true);
+        var forecast = cluster.AfterDrain("a");
 
         Assert.Equal((fate, refusals), (forecast.Brief("db"), forecast.Refusals.Count));
     }

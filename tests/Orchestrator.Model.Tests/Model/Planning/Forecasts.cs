@@ -18,9 +18,9 @@ internal static class Forecasts
             names.Split(' ').Select(name => MachineSet.Find(cluster.State, name)).Aggregate((a, b) => a.With(b)));
 
     public static Forecast AfterDrain(
-        this FakeCluster cluster, string names, long? deadlineMs = null, bool movesVolumes = false,
+        this FakeCluster cluster, string names, long? deadlineMs = null, bool leavesVolumes = false,
         ForecastFacts? facts = null) => new Forecaster(cluster.State, facts ?? cluster.Facts())
-            .Drain([.. names.Split(' ').Select(name => cluster.State.Nodes[name])], deadlineMs, movesVolumes);
+            .Drain([.. names.Split(' ').Select(name => cluster.State.Nodes[name])], deadlineMs, leavesVolumes);
 
     public static ServiceFate Of(this Forecast forecast, string service) =>
         forecast.Services.Single(fate => fate.Service == $"shop/{service}");

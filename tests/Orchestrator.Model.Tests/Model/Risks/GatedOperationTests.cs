@@ -15,7 +15,8 @@ public sealed class GatedOperationTests
     private static readonly Dictionary<string, Kind[]> s_others = new()
     {
         ["the reconciler asks MountChecks before it rolls back"] = [Kind.SetRollout],
-        ["the gate examines a move before its files are copied"] = [Kind.HoldVolume, Kind.ReleaseVolume],
+        ["the gate examines a move before its files are copied"] =
+            [Kind.HoldVolume, Kind.ReleaseVolume, Kind.NoteMoveFailure],
         ["a person names the data, and its old files become replaced files"] =
             [Kind.PutVolume, Kind.ForgetVolume, Kind.KeepVolume, Kind.RenewVolumes],
         ["DataRules and max_loss decide"] = [Kind.ChangeStandby, Kind.InheritVolume, Kind.RemoveNode],

@@ -1,0 +1,66 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Placement;
+
+/// <summary>Says that a slot needs files which only one node has.</summary>
+internal sealed record DataUse(Service Service, int Slot, Volume Volume, VolumeCopy Copy)
+{
+    /// <summary>A volume with a standby has its own way to another node, and the files of a global service belong to
+    /// their node. So neither is listed.</summary>
+    public static IEnumerable<DataUse> Of(ClusterState state, Service service) =>
+        service is not { Removing: false, Run: null, Spec: { Mode: not ServiceMode.Global, Container: { } container } }
+        || container.Mounts.Count + container.UnnamedVolumes.Count == 0 || service.Spec.HasStandby() ? []
+        : from slot in Enumerable.Range(1, Math.Max(1, service.Spec.Replicas))
+          from name in VolumeNames.Tying(service.Stack, service.Spec, slot)
+          let volume = state.Volumes.GetValueOrDefault(name)
+          let copy = volume is null ? null : volume.Of(service.Id, slot) ?? FindOnlyCopy(state, service, volume)
+          where copy is { Filled: true, LeftBehind: false, Standby: null, CopiedTo: "" } && copy.IsOnlyHere()
+          select new DataUse(service, slot, volume, copy);
+
+    public bool IsConnectedTo(DataUse other) => (Service.Id, Slot) == (other.Service.Id, other.Slot)
+        || Volume.Name == other.Volume.Name
+        || (DataPaths.IsPath(Volume.Name) && DataPaths.Overlap(Volume.Name, other.Volume.Name));
+
+    /// <summary>Returns whether the slot cannot stay on the node of its files.</summary>
+    public bool MustLeave(ClusterState state, Node node) => node.MovesVolumes
+        || (!NodeRules.Allows(Service, node, state.Cluster)
+            && state.Nodes.Values.Any(other => NodeRules.Allows(Service, other, state.Cluster)))
+        || HasOutgrown(state, node);
+
+    // A new slot or a renamed service has no record yet. Services that constraints keep apart mean a directory each.
+    private static VolumeCopy? FindOnlyCopy(ClusterState state, Service service, Volume volume) =>
+        volume.Copies.Where(copy => !copy.LeftBehind && !volume.IsStale(copy)).ToList() is [var only]
+        && (!only.IsOf(service.Id) || CommonVolumes.Joins(service.Spec, volume.Name))
+        && (!DataPaths.IsPath(volume.Name)
+            || (state.Nodes.TryGetValue(only.NodeId, out var node) && NodeRules.Allows(service, node, state.Cluster)))
+            ? only : null;
+
+    // The other replicas count as they will be after their own updates, so a passing lack of room moves no data.
+    private bool HasOutgrown(ClusterState state, Node node)
+    {
+        var own = state.ReplicasOf(Service.Id).Slot(Slot).All;
+        if (Service is not { Stopped: false, Spec.Reservations: { } asked } || !Copy.IsOf(Service.Id, Slot)
+            || !own.Any(replica => replica.IsLive()))
+            return false;
+        var had = own.LastOrDefault(replica => replica.IsPlaced())?.Spec.Reservations;
+        var others = state.ReplicasOn(node.Id).All.Values.Where(other => Stays(state, other)
+            && (other.ServiceId, other.Slot) != (Service.Id, Slot)
+            && !Preemption.IsBelow(state, other, Service.Id, Service.Spec));
+        long Taken(Replica other, Func<Resources?, long> part) => other.ServiceId == Service.Id ? part(asked)
+            : Math.Min(part(other.Spec.Reservations), part(state.Services[other.ServiceId].Spec.Reservations));
+        bool Lacks(Func<Resources?, long> part, long total) =>
+            part(asked) > part(had) && part(asked) + others.Sum(other => Taken(other, part)) > total;
+        return Lacks(each => each?.MemoryBytes ?? 0, node.Description.MemoryBytes)
+            || Lacks(each => each?.NanoCpus ?? 0, node.Description.NanoCpus)
+            || asked.Generic.Keys.Any(name => Lacks(
+                each => each?.Generic.GetValueOrDefault(name) ?? 0,
+                node.Description.GenericResources.GetValueOrDefault(name)));
+    }
+
+    private static bool Stays(ClusterState state, Replica replica) =>
+        replica.IsLive() && replica.Desired == DesiredState.DesiredRunning
+        && state.Services.GetValueOrDefault(replica.ServiceId) is { Removing: false, Stopped: false } service
+        && (service.Spec.Mode == ServiceMode.Global || replica.Slot <= service.Spec.Replicas);
+}
