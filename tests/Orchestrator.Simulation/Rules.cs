@@ -74,6 +74,9 @@ internal class Rules
     public virtual DataObstacle? WhyNotDelete(ClusterState state, Volume volume, string nodeId) =>
         DataRules.WhyNotDelete(state, volume, nodeId);
 
+    /// <summary>Whether a move sends what was written during its first pass.</summary>
+    public virtual bool SendsLastChanges => true;
+
     public virtual ClusterView View(ClusterState state, ClusterView? before, Departures departures) => ClusterView.Of(state, before, departures);
 
     public virtual Assignments Whole(NodeAssignments assignments, ClusterView view) => assignments.Whole(view);

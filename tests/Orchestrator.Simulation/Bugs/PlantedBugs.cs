@@ -59,6 +59,8 @@ internal static class PlantedBugs
         Plant<StopNotAnnounced, KeptData>("a planned stop is ignored", DataStory.FirstSeed + 1),
         Plant<VolumesNotAdopted, KeptData>("a restored cluster ignores newer volumes", DataStory.FirstSeed + 295),
         Plant<NeededFilesRemoved, KeptData>("a prune deletes the last copy", DataStory.FirstSeed + 114),
+        Plant<UnnamedVolumesTieNothing, KeptData>("an anonymous volume ties nothing", DataStory.FirstSeedWithMoves),
+        Plant<LastChangesNotSent, KeptData>("a move leaves out the last changes", DataStory.FirstSeedWithMoves),
         Plant<ChoiceIgnored, WaitingServices>("the named command does not work", DataStory.FirstSeed + 112),
         Plant<SleepNotConfirmed, SleepingServices>("a drowsy service stops at once", SleepStory.FirstSeed + 7),
         Plant<WaitingRequestsIgnored, SleepingServices>("a request wakes nothing", SleepStory.FirstSeed + 1),

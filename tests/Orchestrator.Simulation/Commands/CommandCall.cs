@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -10,11 +11,14 @@ using Orchestrator.Simulation.Servers;
 namespace Orchestrator.Simulation.Commands;
 
 /// <summary>Runs one command on the leader. The command ends without an answer if the leadership ends.</summary>
-internal sealed class CommandCall(SimulatedCluster cluster, SimulatedServer server, LeaderWork work, string text)
+internal sealed class CommandCall(
+    SimulatedCluster cluster, SimulatedServer server, LeaderWork work, VolumeCommand command)
 {
     private const long PollMs = 100, PatienceMs = 30_000;
 
     private readonly List<Operation> _releases = [];
+
+    public Action? AtEnd { get; init; }
 
     public SimulatedCluster Cluster => cluster;
 
@@ -26,9 +30,13 @@ internal sealed class CommandCall(SimulatedCluster cluster, SimulatedServer serv
     {
         if (cluster.Log.Leader is not { Work: { } work } server || !cluster.Log.IsLeader(server, work.Term))
             return;
+        new CommandCall(cluster, server, work, command).Begin();
+    }
+
+    public void Begin()
+    {
         cluster.Trace.Write("u", $"orc {command.Text}");
-        var call = new CommandCall(cluster, server, work, command.Text);
-        call.Continue(command.Run(call).GetEnumerator(), () => true, PatienceMs);
+        Continue(command.Run(this).GetEnumerator(), () => true, PatienceMs);
     }
 
     public static RpcException Refusal(string why) => new RpcException(new Status(StatusCode.FailedPrecondition, why));
@@ -72,6 +80,15 @@ internal sealed class CommandCall(SimulatedCluster cluster, SimulatedServer serv
         return arrival;
     }
 
+    /// <summary>Sets aside the files that a move has left, and forgets their record.</summary>
+    public Func<bool> RemoveOld(string volume, string nodeId)
+    {
+        if (DataRules.WhyNotDelete(State, VolumeLookup.Volume(State, volume), nodeId) is { } obstacle)
+            throw Refusal(obstacle.Problem);
+        Reach(nodeId).Pool.SetAside(volume);
+        return Propose(new Operation { ForgetVolume = new ForgetVolume { Name = volume, NodeId = nodeId } });
+    }
+
     private void Continue(IEnumerator<Func<bool>> steps, Func<bool> condition, long leftMs)
     {
         try
@@ -94,8 +111,9 @@ internal sealed class CommandCall(SimulatedCluster cluster, SimulatedServer serv
 
     private void End(string answer)
     {
-        cluster.Trace.Write("u", $"orc {text}: {answer}");
+        cluster.Trace.Write("u", $"orc {command.Text}: {answer}");
         if (_releases.Count > 0)
             work.Propose(_releases, _ => { });
+        AtEnd?.Invoke();
     }
 }

@@ -46,9 +46,6 @@ internal sealed class MoveCommand(string name, string toId, string holderId = ""
             ReleaseVolume = new ReleaseVolume { Name = name, NodeId = fromId, MovedTo = toId, Arrival = arrival },
         });
         call.TryReach(toId)?.Pool.TrySettle(name, arrival);
-        if (DataRules.WhyNotDelete(call.State, VolumeLookup.Volume(call.State, name), fromId) is { } obstacle)
-            throw CommandCall.Refusal(obstacle.Problem);
-        call.Reach(fromId).Pool.SetAside(name);
-        yield return call.Propose(new Operation { ForgetVolume = new ForgetVolume { Name = name, NodeId = fromId } });
+        yield return call.RemoveOld(name, fromId);
     }
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Agents;
@@ -17,6 +18,10 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     /// <summary>Only seeds from this one on have the story.</summary>
     public const ulong FirstSeed = 3 * StandbyStory.FirstSeed;
 
+    /// <summary>From this seed on, data also follows drains, constraints and reservations, and one service has only an
+    /// anonymous volume.</summary>
+    public const ulong FirstSeedWithMoves = FirstSeed + (StandbyStory.FirstSeed / 2);
+
     private const int MachinesLeast = 3, BackupMs = 7000;
 
     private readonly List<(SimulatedMachine Machine, Action PutBack)> _images = [];
@@ -26,6 +31,8 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     private Dice Dice => cluster.Dice;
 
     private ClusterState State => cluster.Log.Newest;
+
+    private bool HasMoves => cluster.Seed >= FirstSeedWithMoves;
 
     private bool MayLoseMachine => cluster.Machines.Count(machine => !machine.IsLostForGood) > MachinesLeast;
 
@@ -37,12 +44,58 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
         plain.Container.Mounts.Add(new MountSpec { Source = "c", Target = "/c" });
         _stack.Services.Add(plain);
         _stack.Volumes.Add(new VolumeSpec { Name = "c" });
+        if (HasMoves)
+            BeginMoves(plain);
         After(1200, Apply);
         After(BackupMs, BackUp);
         After(BackupMs, () => Step(Dice.Of(3000, 8000)));
         cluster.Records.Write();
         if (Dice.Chance(30))
             After(3000, () => cluster.Trouble(untilMs, 8000));
+    }
+
+    private void BeginMoves(ServiceSpec plain)
+    {
+        var queue = new ServiceSpec(plain) { Name = "queue" };
+        queue.Container.Mounts.Clear();
+        foreach (var spec in Dice.Chance(50) ? [queue] : new[] { queue, plain })
+            spec.Container.UnnamedVolumes.Add("/data");
+        _stack.Services.Add(queue);
+        After(BackupMs, SendAway);
+        // A service that nothing can place names no command for volumes, so the user takes the demands back.
+        cluster.Time.After(untilMs - cluster.Time.NowMs, () => Edit(_stack.Services, spec =>
+        {
+            spec.Constraints.Clear();
+            spec.Reservations = null;
+        }));
+    }
+
+    private void SendAway()
+    {
+        After(Dice.Between(2000, 20_000), SendAway);
+        var machine = Dice.Of(cluster.Machines);
+        var chosen = Dice.Of<ServiceSpec>([.. _stack.Services.Where(spec => !spec.HasStandby())]);
+        Dice.Of<Action>(
+            () => cluster.User.Ask(new DrainNode(machine.Name, Availability.Drain, null) { MovesVolumes = true }),
+            () => cluster.User.Ask(new DrainNode(machine.Name, Availability.Active, null)),
+            () => Edit([chosen], spec =>
+            {
+                spec.Constraints.Clear();
+                spec.Constraints.Add($"node.hostname{Dice.Of("==", "!=")}{machine.Name}");
+            }),
+            () => Edit([chosen], spec => spec.Reservations = new Resources
+            {
+                MemoryBytes = machine.Description.MemoryBytes * 2 / 3,
+            }))();
+    }
+
+    private void Edit(IEnumerable<ServiceSpec> services, Action<ServiceSpec> change)
+    {
+        var names = services.Select(spec => spec.Name).ToList();
+        _stack = _stack.Clone();
+        foreach (var spec in _stack.Services.Where(spec => names.Contains(spec.Name)))
+            change(spec);
+        Apply();
     }
 
     private void Step(int meanMs)
@@ -186,7 +239,8 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     private void Rename()
     {
         _stack = _stack.Clone();
-        var service = Dice.Of<ServiceSpec>(_stack.Services);
+        // A new name gives another anonymous volume, for which the real gate asks for a consent.
+        var service = Dice.Of<ServiceSpec>([.. _stack.Services.Where(spec => spec.Container.UnnamedVolumes.Count == 0)]);
         service.Name = service.Name.EndsWith('x') ? service.Name[..^1] : $"{service.Name}x";
         Apply();
     }

@@ -67,7 +67,7 @@ internal sealed class LossStory(SimulatedCluster cluster)
     private Forecast Drain(Forecaster forecaster, Node node)
     {
         int? deadlineMs = cluster.Dice.Chance(25) ? cluster.Dice.Of(0, 30_000) : null;
-        cluster.User.Ask(new DrainNode(node.Id, Availability.Drain, deadlineMs));
+        cluster.User.Ask(new DrainNode(node.Id, Availability.Drain, deadlineMs) { MovesVolumes = true });
         HasOneOrder = false;
         return forecaster.Drain([node], deadlineMs);
     }

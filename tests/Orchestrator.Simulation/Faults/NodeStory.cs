@@ -56,7 +56,7 @@ internal sealed class NodeStory(SimulatedCluster cluster)
     {
         var (db, cache) = (CreateService("db", 1, 3L << 30), CreateService("cache", 1));
         db.Container.Mounts.Add(new MountSpec { Source = "data", Target = "/data" });
-        cache.Container.UnnamedVolumes.Add("/data");
+        cache.Container.UnnamedVolumes.Add("/cache");
         var api = CreateService("api", cluster.Machines.Count - 1, 3L << 30);
         return new StackSpec
         {

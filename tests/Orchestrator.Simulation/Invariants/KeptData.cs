@@ -8,8 +8,8 @@ using Orchestrator.Simulation.Servers;
 
 namespace Orchestrator.Simulation.Invariants;
 
-/// <summary>Each acknowledged record is there, unless a failover has lost it within <c>max_loss</c>, a disk has taken
-/// it along, or a person has given it up. Nothing without --force deletes its last good copy.</summary>
+/// <summary>No replica starts without records that a machine still has, unless a person has given them up or has
+/// allowed their loss by <c>max_loss</c>. Nothing without --force deletes the last good copy of a record.</summary>
 internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
 {
     // The leader has acted on a machine's return, or on its silence, after these times.

@@ -53,7 +53,9 @@ internal static class Oracle
         // a replicated service.
         var kept = used.FindAll(c => c.Users.Any(u => u.ServiceId == service.Id && u.Slot == slot && u.OfSlot));
         var own = kept.Count > 0 ? kept : used;
-        var reached = volume.Copies.Where(
+        if (volume.Copies.Any(c => c.NodeId == node.Id && c.LeftBehind))
+            return false;
+        var reached = volume.Copies.Where(c => !c.LeftBehind).Where(
             c => path is null || !state.Nodes.TryGetValue(c.NodeId, out var at) || Allows(service.Spec, at)).ToList();
         var free = reached.FindAll(c => c.Users.All(u => u.ServiceId != service.Id));
         var inUse = free.FindAll(c => c.Users.Any(u =>
@@ -64,6 +66,18 @@ internal static class Oracle
         var beside = reached.FindAll(c => !isApart && !free.Contains(c));
         var wanted = new[] { own, beside, inUse, ofSlot }.FirstOrDefault(copies => copies.Count > 0) ?? free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
+    }
+
+    /// <summary>Returns a node to which the data of a slot could follow it. It knows only the plain case of one replica
+    /// that has its volume for itself.</summary>
+    public static Node? FindNodeForData(ClusterState state, Service service, int slot)
+    {
+        var volumes = state.Volumes.Values.Where(volume => volume.Copies.Any(copy =>
+            copy.Users.Any(user => (user.ServiceId, user.Slot) == (service.Id, slot)))).ToList();
+        var isAlone = service.Spec.Replicas == 1 && !state.Services.Values
+            .Any(other => other.Id != service.Id && other.Spec.Container.Mounts.Count > 0);
+        return !isAlone ? null : state.Nodes.Values.FirstOrDefault(node => Fits(state, service.Spec, node)
+            && volumes.TrueForAll(volume => volume.Copies.All(copy => copy.NodeId != node.Id)));
     }
 
     // A slot keeps its volume when its service gains or loses a stable identity.

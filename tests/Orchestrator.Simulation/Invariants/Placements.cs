@@ -2,6 +2,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 
@@ -52,7 +53,11 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
         var spec = isRolledBack ? service.History.Last(v => v.Good).Spec : service.Spec;
         var awaitsStandby = spec.HasStandby()
             && state.Volumes.Values.SelectMany(v => v.Copies).Any(c => c.NodeId == nodeId && c.Standby is not null);
-        if (node.Status != NodeStatus.NodeReady || (node.Availability != Availability.Active && !awaitsStandby))
+        var awaitsData = node.MovesVolumes && spec.Mode != ServiceMode.Global
+            && state.Volumes.Values.Any(volume => volume.On(nodeId) is { Filled: true, LeftBehind: false })
+            && spec.Container.Mounts.Count + spec.Container.UnnamedVolumes.Count > 0;
+        if (node.Status != NodeStatus.NodeReady
+            || (node.Availability != Availability.Active && !awaitsStandby && !awaitsData))
             throw Violation($"{serviceId} is placed on {nodeId}, which is {node.Status} and {node.Availability}");
         if (node.PlannedStop == PlannedStop.StopMachine)
             throw Violation($"{serviceId} is placed on {nodeId}, which shuts down");

@@ -3,7 +3,6 @@ using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
 
@@ -72,6 +71,10 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             .Where(r => !service.HasNoTraffic() || r.SpecRevision == service.SpecRevision).ToList();
         if (all.Exists(r => IsHeldWithItsData(state, service, r)))
             return "";
+        if (all.Exists(r => r.IsLive() && r.WhyWaiting() == ReplicaReason.DataStays))
+            return Oracle.FindNodeForData(state, service, number) is { } free ? $"its data stays, but {free.Id} has room" : "";
+        if (all.Exists(r => r.IsLive() && r.WhyWaiting() == ReplicaReason.DataMoves) && HasReasonToWait(state, service))
+            return "";
         // The minimum of available replicas may keep a replica on a drained node.
         if (service.Spec.MinAvailable > 0
             && all.Exists(r => r.IsServing()
@@ -107,17 +110,18 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         && !state.Nodes.Values.Any(node => node.Id != replica.NodeId
             && Oracle.HasData(state, service, replica.Spec, replica.Slot, node));
 
+    // A move stops neither the only attempt of a job, nor a replica that another one cannot stand in for.
+    private static bool HasReasonToWait(ClusterState state, Service service) => state.Replicas.Values.Any(other =>
+        other.Stack == service.Stack && other.IsLive() && other.Spec.Container.Mounts.Count > 0
+        && (other.OneAttempt || state.Services[other.ServiceId].Spec.MinAvailable > 0
+            || (!other.IsServing() && other.WhyWaiting() != ReplicaReason.DataMoves)));
+
     private bool IsReal(Replica replica) =>
         Cluster.Machine(replica.NodeId) is { IsOn: true } machine && machine.Containers.GetValueOrDefault(replica.Id) is { State: ContainerState.Running };
 
     private static bool IsWhereItMayBe(ClusterState state, Service service, Replica replica) =>
         state.Nodes.GetValueOrDefault(replica.NodeId) is { Status: NodeStatus.NodeReady, Availability: Availability.Active } node
         && Oracle.Allows(service.Spec, node);
-
-    // The files of a volume without a name are worth a wait for a machine that has announced its shutdown.
-    private bool AwaitsReboot(ClusterState state, Service service, int slot) =>
-        UseRecords.FindUnnamed(state, service, slot) is { } copy
-        && state.Nodes[copy.NodeId].FindEndOfReboot() > SimulatedCluster.EpochMs + Cluster.Time.NowMs;
 
     private static bool MayHave(Service service, int slot, Node node) => service.Spec.Mode != ServiceMode.Global || AskedSlots.SlotOf(node) == slot;
 
@@ -126,8 +130,6 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
     private string? Excuse(ClusterState state, Service service, Replica newest)
     {
         var (reason, message) = (newest.WhyWaiting(), newest.Message);
-        if (reason == ReplicaReason.NoNode && AwaitsReboot(state, service, newest.Slot))
-            return "";
         if (reason == ReplicaReason.NoNode)
             return state.Nodes.Values
                 .FirstOrDefault(n => MayHave(service, newest.Slot, n)

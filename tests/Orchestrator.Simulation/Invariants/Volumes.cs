@@ -1,7 +1,9 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
 
 namespace Orchestrator.Simulation.Invariants;
 
@@ -27,6 +29,19 @@ internal sealed class Volumes(SimulatedCluster cluster) : Invariant(cluster)
             if (!machine.Data.Contains(data) && Cluster.Machines.FirstOrDefault(m => m.Data.Contains(data)) is { } holder)
                 throw Violation($"{assignment.ReplicaId} begins on {machine.Name} without {data}, which is on {holder.Name}");
             machine.Data.Add(data);
+        }
+    }
+
+    // Only the runs about data have files to send, and KeptData checks those.
+    public override void Applied(ClusterState before, LogEntry entry)
+    {
+        var releases = entry.Change.Operations.Select(operation => operation.ReleaseVolume);
+        foreach (var move in releases.Where(release => release?.MovedTo.Length > 0 && entry.Result.Refusal is null))
+        {
+            var from = Cluster.Machine(move.NodeId)!.Data;
+            var moved = from.Where(data => data.StartsWith($"{move.Name} of ", StringComparison.Ordinal)).ToList();
+            from.ExceptWith(moved);
+            Cluster.Machine(move.MovedTo)!.Data.UnionWith(moved);
         }
     }
 

@@ -34,7 +34,9 @@ internal sealed class SimulatedPool
         replica.Spec.Container.Mounts.Where(m => m.Standby is not null).Select(m => VolumeNames.Of(replica.Stack, m)!);
 
     public static IEnumerable<string> AllVolumesOf(Assignment replica) =>
-        replica.Spec.Container.Mounts.Select(mount => VolumeNames.Of(replica.Stack, mount)).OfType<string>();
+        replica.Spec.Container.Mounts.Select(mount => VolumeNames.Of(replica.Stack, mount)).OfType<string>()
+            .Concat(replica.Spec.Container.UnnamedVolumes
+                .Select(path => VolumeNames.OfSlot(replica.Stack, replica.Service, replica.Slot, path)));
 
     /// <summary>Returns an image of the disk.</summary>
     public SimulatedPool Clone() => new SimulatedPool

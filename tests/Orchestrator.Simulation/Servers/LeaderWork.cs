@@ -57,9 +57,10 @@ internal sealed class LeaderWork
 
     public void Start()
     {
-        if (_cluster.KeepsData && VolumeHold.All(_server.State) is [_, ..] releases)
+        if (VolumeHold.All(_server.State) is [_, ..] releases)
             Propose(releases, _ => { });
         AfterReturns(_reconciling.Look);
+        AfterReturns(new SimulatedFollower(_cluster, _server, this).Look);
         _registry.Look();
         if (_cluster.HasStandbys)
             AfterReturns(new SimulatedStandbyLoop(_cluster, _server, this).Look);
