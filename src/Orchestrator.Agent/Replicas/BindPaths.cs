@@ -74,6 +74,12 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
             IsLocalFile(replica.ReplicaId, path)
             && KindNow(path, PathKind.PathUnchangedFile, createdMs) == PathKind.PathChangedFile);
 
+    /// <summary>Returns whether a writable path of the replica is on a network file system, and no mere socket.
+    /// </summary>
+    public bool HasFileServer(string replicaId) => _seen.Any(seen => seen.Key.Replica == replicaId
+        && seen.Value.Kind == PathKind.PathShared
+        && PathKinds.IsOfNetwork(Mounts.Containing(FileSystem.RealPath(seen.Key.Path))));
+
     public void Forget(string replicaId)
     {
         foreach (var key in _seen.Keys.Where(key => key.Replica == replicaId))

@@ -84,6 +84,9 @@ internal interface IReplicaMachine
     /// <summary>Returns false if an ended container has surely stayed below its own limit of memory.</summary>
     bool HasMetOwnLimit(string replicaId) => true;
 
+    /// <summary>Returns whether a created container can write to a path that is on a network file system.</summary>
+    bool WritesToFileServer(Assignment replica) => false;
+
     /// <summary>Returns the single files and anonymous volumes that an ended container may have written to.</summary>
     IEnumerable<string> FindChangedFiles(Assignment replica) => [];
 

@@ -364,6 +364,11 @@ internal sealed partial class ReplicaRunner : IDisposable
     private async Task<ContainerLease?> TakeLeaseAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _preparing.Token);
+        // The servers learn of this lease from the report of the start, but the keeper needs it before.
+        if (_machine.WritesToFileServer(Assignment) && WriterLeases.IsOnlyWriter(Assignment.Spec)
+            && VolumeNames.KeepsUnnamed(Assignment.Service, Assignment.Spec))
+            lock (_lock)
+                _record = _record with { Assignment = new Assignment(Assignment) { Spec = { HasLease = true } } };
         ContainerLease? lease;
         while (!_machine.Lease.TryTake(Assignment.Spec, out lease))
             await Task.Delay(s_leasePause, _time, stop.Token);
@@ -376,7 +381,7 @@ internal sealed partial class ReplicaRunner : IDisposable
         if (Container is not { Record: { Process: { } process } record })
             return;
         var running = Observed.At(ReplicaState.Running);
-        running.Pid = process.Pid;
+        (running.Pid, running.HasLease) = (process.Pid, Assignment.Spec.HasLease);
         running.StartedMs = record.StartedAtUnixMs;
         running.Health = _machine.ProbesOf(Assignment.Spec.Container)?.First ?? Model.Health.None;
         if (_machine.FindAttachment(Id) is { } attachment)

@@ -390,6 +390,8 @@ internal sealed class ReplicaSurroundings(
     public bool HasMetOwnLimit(string replicaId) =>
         Engine.Find(replicaId) is not { IsReleased: false } ended || Engine.CgroupOf(ended).HasMetMemoryLimit();
 
+    public bool WritesToFileServer(Assignment replica) => Paths.HasFileServer(replica.ReplicaId);
+
     public IEnumerable<string> FindChangedFiles(Assignment replica) => Engine.Find(replica.ReplicaId) is { } ended
         ? Paths.FindChangedFiles(replica, ended.Record.CreatedAtUnixMs).Concat(Unnamed.FindWritten(replica.ReplicaId))
         : [];

@@ -1,6 +1,7 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Compose.Services;
 
@@ -56,6 +57,7 @@ internal static class IdentityReader
         if (afterMs is < StableIdentity.FenceAfterMsMin or > StableIdentity.FenceAfterMsMax)
             field.Expected("10s to 24h");
         service.Stack.AtLast(() => field.WarnIf(
-            !service.Spec.IsFenced(), "has no effect without x-orc-identity: stable or x-orc-standby"));
+            !service.Spec.IsFenced() && !(service.Spec.WritesData() && WriterLeases.IsOnlyWriter(service.Spec)),
+            "has no effect without x-orc-identity: stable, x-orc-standby, or an only replica on a file server"));
     }
 }

@@ -95,7 +95,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         {
             var now = new SentReplica(
                 DesiredOf(replica), IsRemoved(state, replica), IsGivenUp(replica), replica.Spec.Egress,
-                replica.Spec.DemandedEgress);
+                replica.Spec.DemandedEgress, replica.Spec.HasLease);
             if (_replicas.TryGetValue(replica.Id, out var told) && told == now)
                 continue;
             _replicas[replica.Id] = now;
@@ -285,5 +285,6 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
 
     /// <summary>The parts of an assignment that can change.</summary>
     private readonly record struct SentReplica(
-        DesiredState Desired, bool ServiceRemoved, bool GivenUp, EgressList? Egress, EgressList? DemandedEgress);
+        DesiredState Desired, bool ServiceRemoved, bool GivenUp, EgressList? Egress, EgressList? DemandedEgress,
+        bool HasLease);
 }

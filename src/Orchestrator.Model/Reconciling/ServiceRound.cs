@@ -450,7 +450,7 @@ internal sealed partial class ServiceRound(
 
     // The new replica cannot start before the old one stops (start-first) if both would write to the same files.
     private bool MayStartBeside(Replica old) =>
-        service.PolicyOfRollout().Order == RolloutOrder.StartFirst && !service.Spec.IsFenced()
+        service.PolicyOfRollout().Order == RolloutOrder.StartFirst && !service.Spec.IsFenced() && !old.Spec.HasLease
         && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec) && !ReturnsFromStopFirst;
 
     private Replica? KeepBest(SlotView view, IEnumerable<Replica> alike)

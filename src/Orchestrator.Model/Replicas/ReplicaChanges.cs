@@ -124,6 +124,7 @@ internal static class ReplicaChanges
         VolumeChanges.Observed(draft, next);
         PathFindings.Observed(draft, next);
         NetworkShares.Observed(draft, next);
+        WriterLeases.Note(draft, next);
         return null;
     }
 
@@ -181,6 +182,7 @@ internal static class ReplicaChanges
     {
         VolumeChanges.Placed(draft, replica);
         NetworkShares.Placed(draft, replica);
+        WriterLeases.Note(draft, replica);
     }
 
     private static Refusal Unknown(string id) => Refuse.NotFound($"replica {id}: there is no such replica");

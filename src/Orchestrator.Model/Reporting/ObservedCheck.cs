@@ -31,7 +31,7 @@ public static class ObservedCheck
         var foreign = observed.Addresses.Where(a => !IsOf(state, nodeId, a.Key, a.Value)).ToList();
         if (foreign.Count == 0 && observed.Message.Length == 0 && observed.ChangedFiles.Count == 0
             && observed.OpenPorts.Count + observed.MissingPorts.Count + observed.UnchangedPaths.Count == 0
-            && observed is { NodeLackedMemory: false, Restarts: 0 })
+            && observed is { NodeLackedMemory: false, Restarts: 0, HasLease: false })
             return report;
         foreach (var (network, address) in foreign.Where(a => state.Networks.ContainsKey(a.Key)))
             remarks.Add($"replica {report.ReplicaId}: {ShortText.Of(address, 50)} is no address of this node on network {network}");
@@ -42,6 +42,7 @@ public static class ObservedCheck
             next.Addresses.Remove(network);
         PortReports.Limit(next);
         next.Restarts = Math.Max(0, next.Restarts);
+        next.HasLease &= state.FormatLevel >= FormatLevel.Eighth;
         next.ChangedFiles.Clear();
         next.UnchangedPaths.Clear();
         if (state.Replicas.TryGetValue(report.ReplicaId, out var replica))

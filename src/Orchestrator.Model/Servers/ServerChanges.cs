@@ -45,7 +45,10 @@ internal static class ServerChanges
         if (draft.Level < FormatLevel.Fifth && level >= FormatLevel.Fifth)
             UseRecords.RecordAll(draft);
         if (draft.Level < FormatLevel.Eighth && level >= FormatLevel.Eighth)
+        {
             VolumeChanges.RecordDevices(draft);
+            WriterLeases.NoteAll(draft);
+        }
         return null;
     }
 

@@ -46,7 +46,7 @@ internal static class SpecDifference
         part.Labels.Clear();
         part.Restart = null;
         part.DrainMs = 0;
-        part.VolumeOverlap = false;
+        part.VolumeOverlap = part.HasLease = false;
         part.Update = part.Rollback = null;
         part.Autoscale = null;
         part.AutoUpdate = null;

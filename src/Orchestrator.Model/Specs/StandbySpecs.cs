@@ -11,7 +11,7 @@ public static class StandbySpecs
 
     /// <summary>Returns whether the replicas run under a lease, because they must have ended before another node
     /// continues their work.</summary>
-    public static bool IsFenced(this ServiceSpec spec) => spec.StableIdentity || spec.HasStandby();
+    public static bool IsFenced(this ServiceSpec spec) => spec.StableIdentity || spec.HasLease || spec.HasStandby();
 
     public static bool HasStandby(this ServiceSpec spec) =>
         spec.Container is { Mounts.Count: > 0 } container && container.Mounts.Any(m => m.Standby is not null);

@@ -50,6 +50,7 @@ public sealed class SlotHostnameTests
         _cluster.AddNode("b");
 
         _cluster.PowerOff("a");
+        _cluster.Skip(60_000);
         _cluster.Settle(60_000);
 
         Assert.Equal("b", _cluster.Live("queue").Single().NodeId);
