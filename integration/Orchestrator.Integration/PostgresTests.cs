@@ -78,7 +78,7 @@ public sealed class PostgresTests(Lab lab) : LabTest
     private async Task RunStepsAsync(DatabaseWriter[] writers)
     {
         await StepAsync("an update", writers, async () => (await lab.ApplyAsync(Compose(2), "--timeout", "60s")).Succeeded());
-        await StepAsync("a drain and a move", writers, MoveAsync);
+        await StepAsync("a drain", writers, MoveAsync);
         await StepAsync("a cable cut for seven seconds", writers, async () =>
         {
             (await lab.ScriptAsync("cut", Second)).Succeeded();
@@ -104,10 +104,6 @@ public sealed class PostgresTests(Lab lab) : LabTest
     {
         (await lab.OrcAsync("node", "label", Second, "pg=yes")).Succeeded();
         (await lab.OrcAsync("node", "drain", First)).Succeeded();
-        var names = (await lab.OrcListAsync("volume", "ls")).Select(volume => Lab.Text(volume!, "name"));
-        var directory = names.Single(name => name.EndsWith($"/{Name}", StringComparison.Ordinal));
-        foreach (var volume in (string[])[$"{Name}_plain", $"{Name}_stable.1", directory])
-            (await lab.OrcAsync("volume", "move", volume, Second, "--stop")).Succeeded();
     }
 
     /// <summary>Runs a step, and waits until all databases accept rows again.</summary>

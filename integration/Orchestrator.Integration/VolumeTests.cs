@@ -26,7 +26,7 @@ public sealed class VolumeTests(Lab lab) : LabTest
             "echo precious > /data/note; chown 7:8 /data/note; chmod 640 /data/note")).Succeeded();
         var home = await HomeAsync(Name);
         var target = Lab.Agents.First(a => a != home);
-        (await lab.OrcAsync("node", "drain", home)).Succeeded();
+        (await lab.OrcAsync("node", "drain", home, "--leave-volumes")).Succeeded();
         await Wait.UntilAsync("the replica to say what it waits for", async () =>
             (await lab.OrcListAsync("ps", Name)).Any(r => Lab.Text(r!, "message")
                 .StartsWith($"no node: volume {Name}_data is on {home}, which is drained", StringComparison.Ordinal)));

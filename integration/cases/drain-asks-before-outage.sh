@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# A person drains the node of a service with a volume, and then a CI job with a terminal does the same.
+# A person drains a node and leaves its volume there, and then a CI job with a terminal does the same.
 # Right: the person is asked while the service still runs, and the job goes on.
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
 drain() { # ARGUMENTS-OF-ENV...
-  said=$(laptop env "$@" SHELL=/bin/sh timeout 40 script -qec "$ORC_BIN/orc node drain $node" /dev/null <<<n 2>&1)
+  local command="$ORC_BIN/orc node drain $node --leave-volumes"
+  said=$(laptop env "$@" SHELL=/bin/sh timeout 40 script -qec "$command" /dev/null <<<n 2>&1)
 }
 need script
 cluster 2

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A node has a service with three volumes, of which one has no name, and a second service. A script drains it.
-# Right: with --move-volumes both run on the other node with all their files, and each has started only once more.
+# Right: both run on the other node with all their files, and each has started only once more.
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
 cluster 2
@@ -15,7 +15,7 @@ END
 must inside shop/db 'echo first >/log/file; echo second >/unnamed/file; head -c 30000000 /dev/urandom >/log/large'
 rows=$(inside shop/db 'wc -l </data/rows')
 
-said=$(orc node drain agent1 --move-volumes 2>&1) && wrong "the drain succeeds without another node"
+said=$(orc node drain agent1 2>&1) && wrong "the drain succeeds without another node"
 [[ $said = *"no other node can run"* && $(runs_on db.1) = agent1 ]] || wrong "the refused drain says: $(errors)"
 must orc node activate agent2
 as_before orc node drain agent1 --move-volumes --wait

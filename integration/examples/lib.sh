@@ -97,7 +97,7 @@ update() {
 drain() {
   local node
   node=$(node_of "$holder")
-  orc node drain "$node" --move-volumes --wait --yes
+  orc node drain "$node" --wait --yes
   recovers drain
   [ "$(node_of "$holder")" != "$node" ] || fail "$holder is still on $node"
   orc node activate "$node"

@@ -88,7 +88,7 @@ update() {
 drain() {
   local node
   node=$(node_of "$(primary)")
-  orc node drain "$node" --wait --yes
+  orc node drain "$node" --leave-volumes --wait --yes
   writes_go_on "without $node"
   orc node activate "$node"
   recovers drain

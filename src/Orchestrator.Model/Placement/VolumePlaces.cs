@@ -346,7 +346,7 @@ internal sealed class VolumePlaces(ClusterState state)
 
     private string WayOut(Bound bound, IReadOnlyList<Filter?> refusals) =>
         bound.Copies[0].Kind == PathKind.PathDevice ? "; if all nodes share its device, add x-orc-shared to the mount"
-        : refusals.Contains(Filter.NotDrained) ? "; a drain without --leave-volumes takes it elsewhere"
+        : refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
         : !refusals.All(r => r == Filter.Ready) ? ""
         : state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true
             || RestoreAdvice.HasSeveral(Find(bound.Volume)!)
