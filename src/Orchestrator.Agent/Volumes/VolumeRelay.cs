@@ -241,16 +241,11 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         await send(await SizeAsync(call.Name));
         if (call.Passes)
             return await ReadInPassesAsync(call);
-        var snapshot = new VolumeSnapshot(engine, call.Name)
-        {
-            Copied = call.CopiesFirst ? () => send(new VolumeData { Copied = true }) : null,
-        };
+        var snapshot = new VolumeSnapshot(engine, call.Name) { IsHeld = call.Unused };
         var known = call.SkipsKnown ? await AskKnownAsync(0) : null;
-        var answer = await SendTarAsync(output =>
-            known is not null ? snapshot.WriteAsync(call.Arrival, known, output, stopping)
-            : call is { Unused: true, CopiesFirst: false }
-                ? engine.Volumes.PackAsync(call.Name, call.Arrival, output.Tar, stopping)
-            : snapshot.WriteAsync(call.Arrival, output.Tar, stopping));
+        var answer = await SendTarAsync(output => known is null
+            ? snapshot.WriteAsync(call.Arrival, output.Tar, stopping)
+            : snapshot.WriteAsync(call.Arrival, known, output, stopping));
         answer.Sum.FrozenMs = (long)snapshot.Frozen.TotalMilliseconds;
         return answer;
     }

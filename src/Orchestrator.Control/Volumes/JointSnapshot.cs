@@ -121,38 +121,32 @@ internal sealed class JointSnapshot(
         return (found[0].Node, [.. orders]);
     }
 
-    private IAsyncEnumerable<IAsyncEnumerable<VolumeData>> ReadApartAsync(
-        Action? copied, CancellationToken cancellation) =>
-        requests is not [var only] ? ReadSeveralAsync(copied, cancellation)
-            : new[] { ReadAloneAsync(only, copied, cancellation) }.ToAsyncEnumerable();
-
-    private IAsyncEnumerable<VolumeData> ReadAloneAsync(
-        SnapshotVolumeRequest request, Action? copied, CancellationToken cancellation) =>
-        new VolumeSnapshots(work.Store, changes, work.Streams) { Known = KnownOf(0) }
-            .ReadAsync(request, copied, cancellation);
-
-    private async IAsyncEnumerable<IAsyncEnumerable<VolumeData>> ReadSeveralAsync(
+    private async IAsyncEnumerable<IAsyncEnumerable<VolumeData>> ReadApartAsync(
         Action? copied, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var transfer = work.Get<RunningTransfers>().Begin(work.Store.State);
         var ((node, orders), stops) = (OrdersOf(transfer), requests.Any(request => request.Stop));
+        // Each read shows one moment. Copies are needed to join several reads, or if something waits for their end.
+        var (isGroup, wantsCopies) = (orders.Count > 1, orders.Count > 1 || stops || copied is not null);
         await using var holds = new VolumeHolds(changes, work.Store);
         if (stops)
             await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: true, cancellation);
         try
         {
-            var hasCopies = await TryCopyAsync(node, orders, cancellation);
+            var hasCopies = wantsCopies && await TryCopyAsync(node, orders, cancellation);
             if (hasCopies)
                 await ReleaseAsync(holds, copied);
-            else if (!stops)
+            else if (isGroup && !stops)
                 await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: false, cancellation);
             foreach (var (index, order) in orders.Index())
                 yield return ReadAsync(
-                    node, hasCopies ? ReadCopy(order) : ReadUnused(order), [KnownOf(index)], cancellation);
+                    node, hasCopies ? ReadCopy(order) : ReadVolume(order, isHeld: stops || isGroup), [KnownOf(index)],
+                    cancellation);
         }
         finally
         {
-            await Task.WhenAll(orders.Select(order => _streams.TryAskAsync(node, Decline(order))));
+            await Task.WhenAll(orders.Where(_ => wantsCopies)
+                .Select(order => _streams.TryAskAsync(node, Decline(order))));
         }
     }
 
@@ -189,8 +183,8 @@ internal sealed class JointSnapshot(
             yield return data;
     }
 
-    private static VolumeCall ReadUnused(CopiedVolume order) =>
-        new VolumeCall { Name = order.Name, Arrival = order.Arrival, Unused = true, SkipsKnown = order.SkipsKnown };
+    private static VolumeCall ReadVolume(CopiedVolume order, bool isHeld) =>
+        new VolumeCall { Name = order.Name, Arrival = order.Arrival, Unused = isHeld, SkipsKnown = order.SkipsKnown };
 
     // The copy of a path lies beside the volumes, and not in that path. So these two calls use the name of the copy.
     private static VolumeCall ReadCopy(CopiedVolume order) =>

@@ -25,9 +25,9 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var changes = new VolumeProposals(proposals, work, caller.Actor);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
-        var snapshots = new VolumeSnapshots(store, changes, work.Streams);
-        await foreach (var data in snapshots.ReadAsync(request, null, stop.Token))
-            await responses.WriteAsync(data, stop.Token);
+        await foreach (var tar in new JointSnapshot(work, changes, [request]).ReadAsync(null, stop.Token))
+            await foreach (var data in tar)
+                await responses.WriteAsync(data, stop.Token);
     }
 
     /// <inheritdoc cref="VolumeAddition"/>

@@ -12,6 +12,6 @@ public static class ArrivalCopy
     {
         using var files = new TreePasses(volumes.ArrivalPath(source));
         return await volumes.TakeAsync(
-            name, arrival, (TreeCopy copy) => VolumeSnapshot.CopyAsync(files, copy, isLast: true, cancellation));
+            name, arrival, (TreeCopy copy) => LocalPass.CopyAsync(files, copy, isLast: true, cancellation));
     }
 }

@@ -5,11 +5,14 @@ using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Snapshots;
 
-/// <summary>Copies volumes of this machine into new arrivals, which show all of them at one moment. A database may
-/// have its log in a second volume. Volumes in the pool are cloned, and others are copied in passes.</summary>
+/// <summary>Copies volumes of this machine as they all are at one moment. A database may have its log in a second
+/// volume, and a single volume is a group of one. Volumes in the pool are cloned. Others are copied in passes, each
+/// with the changes since the previous one, and their containers are frozen only for the last.</summary>
 public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder> orders)
 {
     private const int MaxExtraPasses = 3;
+    private const string WayWithoutCopy = "; the copy goes to the agent's disk, and a snapshot or a schedule with "
+        + "--stop needs none, because it stops the replicas meanwhile";
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromSeconds(1);
 
@@ -23,6 +26,9 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
     /// <summary>True if the copies fit together, but may not show the shared moment.</summary>
     public bool HasMissedMoment { get; private set; }
 
+    /// <summary>The time for which the containers were frozen.</summary>
+    public TimeSpan Frozen { get; private set; }
+
     private VolumeStore Volumes => engine.Volumes;
 
     private string Names => string.Join(", ", orders.Select(order => order.Name));
@@ -30,9 +36,14 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
     private List<Container> Writers =>
         [.. _copies.Where(copy => copy.IsLive).SelectMany(copy => VolumeUsers.Writers(engine, copy.Name)).Distinct()];
 
+    /// <summary>Makes the copies, and keeps them as arrivals.</summary>
     /// <exception cref="ContainerException">Room is short, or the data changes too fast.</exception>
     /// <exception cref="IOException">The pool is too full, or a file cannot be copied.</exception>
-    public async Task MakeAsync(CancellationToken cancellation)
+    public Task MakeAsync(CancellationToken cancellation) => UseAsync(copy => copy.ArriveAsync(), cancellation);
+
+    /// <summary>Makes the copies, hands each to <paramref name="use"/>, and deletes those that have not arrived.
+    /// </summary>
+    internal async Task UseAsync(Func<LocalCopy, Task> use, CancellationToken cancellation)
     {
         try
         {
@@ -41,7 +52,9 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
             await (_copies.TrueForAll(copy => copy.IsClone) ? FillAsync(cancellation) : FillInTurnAsync(cancellation));
             if (Moment is not null)
                 await MeetAsync(Moment, cancellation);
-            _copies.ForEach(copy => copy.Arrive());
+            _copies.ForEach(copy => copy.CheckComplete());
+            foreach (var copy in _copies)
+                await use(copy);
         }
         finally
         {
@@ -54,11 +67,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         await Volumes.CopyTurn.WaitAsync(cancellation);
         try
         {
-            var (what, needed) = ($"a copy of volume {Names}", RoomOf(_copies.Where(copy => !copy.IsClone)));
-            if (IsBrief)
-                needed.CheckFits(what, Volumes.MakeRoomFor(needed), VolumeSnapshot.WayWithoutCopy);
-            else
-                Volumes.CheckSpareRoom(what, needed);
+            CheckRoom($"a copy of volume {Names}", RoomOf(_copies.Where(copy => !copy.IsClone)));
             await FillAsync(cancellation);
         }
         finally
@@ -67,10 +76,21 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         }
     }
 
+    private void CheckRoom(string what, DiskRoom needed)
+    {
+        if (!IsBrief)
+            Volumes.CheckSpareRoom(what, needed);
+        else if (Moment is not null || orders.Any(order => VolumeUsers.Of(engine, order.Name).Any()))
+            needed.CheckFits(what, Volumes.MakeRoomFor(needed), WayWithoutCopy);
+        else
+            // Unused volumes can be read in place after a refusal, so their copy is not worth a full disk.
+            needed.Times(2).CheckFits($"{what}, with room to spare,", Volumes.Free);
+    }
+
     private async Task FillAsync(CancellationToken cancellation)
     {
         if (_copies.FindAll(copy => copy.IsClone) is [_, ..] clones)
-            PreparePool(RoomOf(clones));
+            PreparePool(clones);
         foreach (var copy in _copies)
             await copy.PrepareAsync(cancellation);
         if (Moment is not null)
@@ -93,11 +113,13 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         await EndFrozenAsync(cancellation);
     }
 
-    // A clone takes its whole size when all blocks have changed. Below twice the reserve, the pool deletes snapshots.
-    private void PreparePool(DiskRoom needed)
+    private void PreparePool(List<LocalCopy> clones)
     {
         Volumes.Pool.CheckWritable();
-        Volumes.Pool.CheckRoom((IsBrief ? 0 : needed.Bytes) + Volumes.Pool.ReserveBytes);
+        // A clone that stays takes its whole size in the end. Below twice the reserve, the pool deletes snapshots.
+        // A backup is made in any case, because it matters most when the pool is in trouble.
+        if (!IsBrief)
+            Volumes.Pool.CheckRoom(RoomOf(clones).Bytes + Volumes.Pool.ReserveBytes);
         // Most data is written while the containers still run, which shortens their pause.
         if (_copies.Count > 1 || Moment is not null)
             Volumes.Pool.Sync();
@@ -106,7 +128,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
     private async Task EndFrozenAsync(CancellationToken cancellation)
     {
         using var limit = new TimeLimit(FreezeTimeouts.Copy, cancellation);
-        var pass = Task.CompletedTask;
+        var (pass, clock) = (Task.CompletedTask, Stopwatch.StartNew());
         try
         {
             using var frozen = new FrozenContainers(engine, Volumes.NewFreezeRecord());
@@ -119,14 +141,17 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
                 foreach (var copy in _copies)
                     await (pass = copy.CatchUpAsync(limit.Token)).WaitAsync(limit.Token);
             }
+            // A container that was started or thawed during the last pass may have written something.
             while (!Writers.TrueForAll(frozen.StandsStill));
             HasMissedMoment |= !await areOthersPaused || !Writers.TrueForAll(frozen.StandsStill);
+            Frozen = clock.Elapsed;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new ContainerException(
                 $"the data of volume {Names} changes so fast that a copy would pause its containers for more than "
-                + $"{FreezeTimeouts.Copy.TotalSeconds:0} s; x-orc-standby allows copies without a pause");
+                + $"{FreezeTimeouts.Copy.TotalSeconds:0} s; "
+                + (IsBrief ? "use --stop to stop them meanwhile" : "x-orc-standby allows copies without a pause"));
         }
         finally
         {

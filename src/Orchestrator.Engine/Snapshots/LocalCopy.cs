@@ -19,8 +19,7 @@ internal sealed class LocalCopy : IDisposable
         if (IsLive)
             volumes.Settle(order.Name, order.Arrival);
         Source = IsLive ? volumes.PathOf(order.Name) : volumes.SnapshotPath(order.Name, order.Snapshot);
-        // A snapshot lacks the files of subvolumes, but the passes find them.
-        IsClone = !IsLive || (volumes.IsPooled(order.Name) && volumes.SubvolumesIn(order.Name) is []);
+        IsClone = !IsLive || volumes.CanClone(order.Name);
         _pin = IsLive ? null : volumes.Snapshots.Pin(order.Snapshot);
         _passes = new TreePasses(Source) { Known = order.Known };
         _copy = new TreeCopy(Path.Combine(_directory, "_data"));
@@ -29,6 +28,9 @@ internal sealed class LocalCopy : IDisposable
     public string Name => _order.Name;
 
     public string Source { get; }
+
+    /// <summary>The directory with the copied files.</summary>
+    public string Files => VolumeStore.DataIn(_directory);
 
     /// <summary>True if the copy shares its blocks with the source.</summary>
     public bool IsClone { get; }
@@ -45,26 +47,31 @@ internal sealed class LocalCopy : IDisposable
             return;
         Directory.CreateDirectory(Path.Combine(_directory, "_data"));
         while (!_passes.IsReady)
-            await VolumeSnapshot.CopyAsync(_passes, _copy, isLast: false, cancellation);
+            await LocalPass.CopyAsync(_passes, _copy, isLast: false, cancellation);
     }
 
     /// <summary>Copies the changes since the last pass while containers run, which shortens their pause.</summary>
     public Task RefreshAsync(CancellationToken cancellation) => IsClone ? Task.Run(_volumes.Pool.Sync, cancellation)
-        : VolumeSnapshot.CopyAsync(_passes, _copy, isLast: false, cancellation);
+        : LocalPass.CopyAsync(_passes, _copy, isLast: false, cancellation);
 
     /// <summary>Brings the copy to the present state of its source. It may be called again.</summary>
     public Task CatchUpAsync(CancellationToken cancellation) => IsClone
         ? Task.Run(() => _volumes.CloneInto(_directory, Source), cancellation)
-        : Task.Run(() => VolumeSnapshot.CopyAsync(_passes, _copy, isLast: true, cancellation), cancellation);
+        : Task.Run(() => LocalPass.CopyAsync(_passes, _copy, isLast: true, cancellation), cancellation);
 
-    /// <exception cref="ContainerException">The source was moved while it was read.</exception>
-    public void Arrive()
+    /// <exception cref="ContainerException">The copy may lack files, because of a change to its source.</exception>
+    public void CheckComplete()
     {
         if (IsLive && (_volumes.PathOf(Name) != Source || !Directory.Exists(Source)))
             throw new ContainerException($"the files of volume {Name} were moved during the copy");
-        var listing = IsClone ? _order.Known?.List(TreeIndex.Read(VolumeStore.DataIn(_directory))) : _passes.Listing;
-        _volumes.Arrive(_directory, _order.NewArrival, listing);
+        if (IsLive && IsClone && _volumes.SubvolumesIn(Name) is not [])
+            throw new ContainerException($"volume {Name} got a btrfs subvolume during the copy; try again");
     }
+
+    /// <summary>Returns null unless the order has known files.</summary>
+    public TreeListing? List() => IsClone ? _order.Known?.List(TreeIndex.Read(Files)) : _passes.Listing;
+
+    public Task ArriveAsync() => Task.Run(() => _volumes.Arrive(_directory, _order.NewArrival, List()));
 
     public void Dispose()
     {

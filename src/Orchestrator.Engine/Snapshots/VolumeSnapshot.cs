@@ -1,29 +1,22 @@
-using System.Diagnostics;
-using System.IO.Pipelines;
 using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Volumes;
-using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Snapshots;
 
-/// <summary>Copies the state of a volume at one moment while containers write to it. The volume is copied in several
-/// passes, each with the changes since the previous one. The containers continue to run during the first passes, and
-/// are frozen for the last one.</summary>
+/// <summary>Writes a volume as it is at one moment. It is read in place if no container writes to it, and otherwise
+/// from a copy that <see cref="LocalCopies"/> makes.</summary>
 public sealed class VolumeSnapshot(ContainerEngine engine, string name)
 {
-    internal const string WayWithoutCopy = "; the copy goes to the agent's disk, and a snapshot or a schedule with "
-        + "--stop needs none, because it stops the replicas meanwhile";
-
     /// <param name="ofCopy">It is set if the directory is a copy that lacks the known files.</param>
     private delegate Task<TreeSum> Pack(string directory, TreeListing? ofCopy);
+
+    /// <summary>True if the cluster keeps all replicas away from the volume, so that it needs no copy.</summary>
+    public bool IsHeld { get; init; }
 
     /// <summary>The time for which the containers were frozen.</summary>
     public TimeSpan Frozen { get; private set; }
 
-    /// <summary>Called when the copy is complete, before it is written. If it is set, a volume without writers is
-    /// copied, too, unless the copy would take more than half of the free space.</summary>
-    public Func<Task>? Copied { get; init; }
+    private bool HasWriters => VolumeUsers.Writers(engine, name).Any();
 
     /// <summary>Writes the volume as a tar.</summary>
     /// <exception cref="ContainerException">The disk has no room for the copy. Or the last pass takes too long, during
@@ -49,138 +42,22 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     private async Task<TreeSum> WriteAsync(string arrival, KnownFiles? known, Pack pack, CancellationToken cancellation)
     {
         engine.Volumes.Settle(name, arrival);
-        if (CanUsePool && await TryWritePooledAsync(pack) is { } pooled)
-            return pooled;
-        var needed = await WholeTree.RunAsync(() => DiskRoom.TakenBy(engine.Volumes.PathOf(name), known));
-        if (Writers.Count == 0 && (Copied is null || !needed.Times(2).Fits(engine.Volumes.Free)))
+        // A clone costs nothing, and lets a container start while the tar is written.
+        if (!HasWriters && (IsHeld || !engine.Volumes.CanClone(name)))
             return await WriteUnusedAsync(pack);
-        var directory = engine.Volumes.NewTemporary();
-        try
-        {
-            needed.CheckFits($"a copy of volume {name}", engine.Volumes.MakeRoomFor(needed), WayWithoutCopy);
-            Directory.CreateDirectory(directory);
-            using var source = new TreePasses(engine.Volumes.PathOf(name)) { Known = known };
-            using var copy = new TreeCopy(directory);
-            while (!source.IsReady)
-                await CopyAsync(source, copy, isLast: false, cancellation);
-            await CopyRestAsync(source, copy, cancellation);
-            await (Copied?.Invoke() ?? Task.CompletedTask);
-            return await pack(directory, source.Listing);
-        }
-        finally
-        {
-            FileTree.DeleteLeftover(directory);
-        }
-    }
-
-    /// <summary>The containers that may write to the volume.</summary>
-    private List<Container> Writers => [.. VolumeUsers.Writers(engine, name)];
-
-    // A snapshot lacks the files of subvolumes, but the passes find them.
-    private bool CanUsePool =>
-        engine.Volumes.IsPooled(name) && !engine.Volumes.Pool.IsReadOnly && engine.Volumes.SubvolumesIn(name) is [];
-
-    private async Task<TreeSum?> TryWritePooledAsync(Pack pack)
-    {
-        var (snapshots, snapshot) = (engine.Volumes.Snapshots, engine.Volumes.Snapshots.NewName([name]));
-        try
-        {
-            using var pin = snapshots.Pin(snapshot);
-            snapshots.Take(name, engine.Volumes.PathOf(name), snapshot);
-            if (!CanUsePool)
-                return null;
-            await (Copied?.Invoke() ?? Task.CompletedTask);
-            return await pack(engine.Volumes.SnapshotPath(name, snapshot), null);
-        }
-        finally
-        {
-            snapshots.Delete(name, snapshot);
-        }
+        var order = new CopyOrder(name, arrival, NewArrival: "") { Known = known };
+        var (copies, sum) = (new LocalCopies(engine, [order]) { IsBrief = true }, default(TreeSum));
+        async Task PackAsync(LocalCopy copy) => sum = await pack(copy.Files, await WholeTree.RunAsync(copy.List));
+        await Task.Run(() => copies.UseAsync(PackAsync, cancellation), cancellation);
+        Frozen = copies.Frozen;
+        return sum!;
     }
 
     private async Task<TreeSum> WriteUnusedAsync(Pack pack)
     {
         var sum = await pack(engine.Volumes.PathOf(name), null);
-        return Writers.Count == 0 ? sum : throw new ContainerException(
+        return !HasWriters ? sum : throw new ContainerException(
             $"volume {name} was not copied, because a container started to use it during the copy; try again, and the "
                 + "container is then paused for a moment");
-    }
-
-    private async Task CopyRestAsync(TreePasses source, TreeCopy copy, CancellationToken cancellation)
-    {
-        using var limit = new TimeLimit(FreezeTimeouts.Copy, cancellation);
-        var clock = Stopwatch.StartNew();
-        try
-        {
-            using var frozen = new FrozenContainers(engine, engine.Volumes.NewFreezeRecord());
-            do
-            {
-                await frozen.FreezeAsync(Writers, limit.Token);
-                await CopyAsync(source, copy, isLast: true, limit.Token);
-            }
-            // Copy the changes again if a container was started or thawed during the last pass, because it may have
-            // written to the volume.
-            while (!Writers.TrueForAll(frozen.StandsStill));
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw new ContainerException(
-                $"the data of volume {name} changes too fast to copy it while its containers run (they would be paused "
-                + $"for more than {FreezeTimeouts.Copy.TotalSeconds:0} s); use --stop to stop them meanwhile");
-        }
-        Frozen = clock.Elapsed;
-    }
-
-    internal static async Task CopyAsync(TreePasses source, TreeCopy copy, bool isLast, CancellationToken cancellation)
-    {
-        copy.Remove(source.Begin(isLast));
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 << 20, resumeWriterThreshold: 2 << 20, useSynchronizationContext: false));
-        var (reading, writing) = (ReadAsync(), WriteAsync());
-        try
-        {
-            await Task.WhenAll(reading, writing);
-        }
-        catch (OperationCanceledException) when (writing.IsFaulted)
-        {
-            await writing;
-        }
-
-        async Task ReadAsync()
-        {
-            Exception? failure = null;
-            try
-            {
-                await source.WriteAsync(pipe.Writer.AsStream(), isLast, stop.Token);
-            }
-            catch (Exception e)
-            {
-                failure = e;
-                throw;
-            }
-            finally
-            {
-                await pipe.Writer.CompleteAsync(failure);
-            }
-        }
-
-        async Task WriteAsync()
-        {
-            try
-            {
-                await copy.TakeAsync(pipe.Reader.AsStream(), stop.Token);
-            }
-            catch
-            {
-                // The code that reads from the pipe has failed. Stop the code that writes to the pipe, which would
-                // otherwise wait forever until the pipe has space.
-                await stop.CancelAsync();
-                throw;
-            }
-            finally
-            {
-                await pipe.Reader.CompleteAsync();
-            }
-        }
     }
 }

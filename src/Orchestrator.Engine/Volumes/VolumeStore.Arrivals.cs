@@ -11,15 +11,6 @@ public sealed partial class VolumeStore
 {
     private const string Unfinished = "new", Arriving = "arriving", Arrived = "arrived", Replaced = "old", Removed = "removed", Frozen = "frozen";
 
-    /// <summary>Writes all files of a volume as a tar, with owners, modes, times, links and extended
-    /// attributes.</summary>
-    /// <exception cref="ContainerException">The volume does not exist, or a file cannot be read.</exception>
-    public async Task<TreeSum> PackAsync(string name, string arrival, Stream output, CancellationToken cancellation)
-    {
-        Settle(name, arrival);
-        return await WholeTree.PackAsync(PathOf(name), output, cancellation);
-    }
-
     /// <summary>
     /// Receives a volume as a tar and stores it as a copy with the name <paramref name="arrival"/>.
     /// <see cref="Settle"/> with this name later replaces the volume's data by the copy. When this method returns, all

@@ -51,6 +51,9 @@ public sealed partial class VolumeStore
     public long? FindWholeBytes(string arrival) =>
         FindListing(arrival) is { } listing ? TreeListing.ReadAllocatedBytes(listing) : null;
 
+    /// <summary>Returns whether the pool can copy a volume. A clone would lack the files of subvolumes.</summary>
+    internal bool CanClone(string name) => IsPooled(name) && !Pool.IsReadOnly && SubvolumesIn(name) is [];
+
     internal static string DataIn(string directory) => SubvolumeIn(directory) ?? Path.Combine(directory, "_data");
 
     /// <summary>Replaces the content of a temporary directory by a writable snapshot of a subvolume.</summary>

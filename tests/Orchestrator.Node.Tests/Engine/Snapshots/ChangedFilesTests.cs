@@ -31,7 +31,6 @@ public sealed class ChangedFilesTests : IDisposable
     private enum Way
     {
         InPlace,
-        FromCopy,
         InGroup,
     }
 
@@ -99,7 +98,7 @@ public sealed class ChangedFilesTests : IDisposable
         await TestCommands.RunAsync("chown", ["-R", "70:70", data]);
         _afterReadingAhead = () => File.WriteAllText(Path.Combine(data, "later"), "new");
 
-        Assert.Equal(["later"], (await SaveAsync(lab, Way.FromCopy, TimeSpan.Zero)).Intersect(ListFiles(data)));
+        Assert.Equal(["later"], (await SaveAsync(lab, Way.InGroup, TimeSpan.Zero)).Intersect(ListFiles(data)));
 
         var id = File.ReadLines(Path.Combine(_place.FullName, _names[^1])).First();
         Assert.Equal(await ChangingTree.PackAsync(data), await RunResticAsync("dump", id, "volume.tar"));
@@ -200,23 +199,18 @@ public sealed class ChangedFilesTests : IDisposable
 
     private static async Task<List<string>> ReadAsync(EngineLab lab, Way way, KnownFiles known, MarkedOutput output)
     {
-        var copied = new List<string>();
-        void ListCopies() => copied.AddRange(
-            from copy in Directory.GetDirectories(lab.Options.Volumes, ".*.new")
-                .Concat(Directory.GetDirectories(lab.Options.Volumes, ".*.arrived"))
-            where !lab.Engine.Volumes.IsPooled("data")
-            from file in Directory.GetFiles(copy, "*", SearchOption.AllDirectories)
-            where way == Way.FromCopy || file.Contains("/_data/", StringComparison.Ordinal)
-            select Path.GetFileName(file));
-        if (way != Way.InGroup)
+        if (way == Way.InPlace)
         {
-            Func<Task>? whenCopied = way == Way.FromCopy ? () => Task.Run(ListCopies, Stop) : null;
-            await new VolumeSnapshot(lab.Engine, "data") { Copied = whenCopied }.WriteAsync("", known, output, Stop);
-            return copied;
+            await new VolumeSnapshot(lab.Engine, "data").WriteAsync("", known, output, Stop);
+            return [];
         }
         CopyOrder[] orders = [new CopyOrder("data", "", "copy") { Known = known }];
         await new LocalCopies(lab.Engine, orders) { IsBrief = true }.MakeAsync(Stop);
-        ListCopies();
+        List<string> copied = lab.Engine.Volumes.IsPooled("data") ? [] :
+        [
+            .. Directory.GetFiles(lab.Engine.Volumes.ArrivalPath("copy"), "*", SearchOption.AllDirectories)
+                .Select(file => Path.GetFileName(file)),
+        ];
         await lab.Engine.Volumes.PackArrivalAsync("copy", output, Stop);
         lab.Engine.Volumes.Decline("copy", "copy");
         return copied;

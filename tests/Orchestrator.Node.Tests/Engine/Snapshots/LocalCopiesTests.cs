@@ -102,6 +102,20 @@ public sealed class LocalCopiesTests
     }
 
     [Fact]
+    public async Task A_pool_that_is_almost_full_still_gives_a_copy_for_a_backup()
+    {
+        await using var lab = await PoolLab.OpenAsync();
+        var volumes = lab.Engine.Volumes;
+        volumes.CreatePooled("data");
+        DurableFile.Allocate(volumes.FileOf("data", "f"), volumes.Pool.FreeBytes - volumes.Pool.ReserveBytes);
+        volumes.Pool.Sync();
+
+        await new LocalCopies(lab.Engine, [new CopyOrder("data", "", "clone")]) { IsBrief = true }.MakeAsync(Stop);
+
+        Assert.Equal(["clone"], volumes.ListArrivals());
+    }
+
+    [Fact]
     public void A_copy_must_leave_as_much_room_as_it_takes_and_a_tenth_of_the_disk()
     {
         using var disk = new PoolDisk("ext4");

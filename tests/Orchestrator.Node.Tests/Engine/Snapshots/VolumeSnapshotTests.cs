@@ -54,6 +54,24 @@ public sealed class VolumeSnapshotTests
         Assert.InRange(sizes["./a"] - sizes["./z"], 0, "x\n".Length);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Only_a_volume_with_a_writer_waits_for_the_turn_of_other_copies(bool hasWriter)
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var stop = TestContext.Current.CancellationToken;
+        lab.Engine.Volumes.Create("data", new Dictionary<string, string>());
+        if (hasWriter)
+            await StartWriterAsync(lab);
+        await lab.Engine.Volumes.CopyTurn.WaitAsync(stop);
+
+        var writing = new VolumeSnapshot(lab.Engine, "data").WriteAsync("", Stream.Null, stop);
+
+        var limit = hasWriter ? TimeSpan.FromSeconds(2) : TimeSpan.FromSeconds(30);
+        Assert.Equal(hasWriter, await Task.WhenAny(writing, Task.Delay(limit, stop)) != writing);
+        lab.Engine.Volumes.CopyTurn.Release();
+        await writing;
+    }
+
     [Fact]
     public async Task Containers_go_on_when_the_engine_died_while_they_stood_still()
     {

@@ -259,7 +259,7 @@ public sealed class ReplacedStoreTests : IDisposable
     {
         Create("source", text);
         using var tar = new MemoryStream();
-        await _volumes.PackAsync("source", "", tar, Stop);
+        await VolumeStore.PackDirectoryAsync(_volumes.PathOf("source"), tar, Stop);
         tar.Position = 0;
         await _volumes.TakeAsync(name, "restore", tar, Stop);
     }

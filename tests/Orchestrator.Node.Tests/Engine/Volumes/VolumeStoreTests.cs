@@ -45,7 +45,7 @@ public sealed class VolumeStoreTests : IDisposable
         var source = Ensure("from");
         Fill(source);
         using var tar = new MemoryStream();
-        var sent = await _store.PackAsync("from", "", tar, CancellationToken.None);
+        var sent = await VolumeStore.PackDirectoryAsync(_store.PathOf("from"), tar, CancellationToken.None);
         File.WriteAllText(Path.Combine(Ensure("to"), "old"), "in charge");
         tar.Position = 0;
         Assert.Equal(sent, await _store.TakeAsync("to", "a1", tar, CancellationToken.None));
@@ -64,7 +64,7 @@ public sealed class VolumeStoreTests : IDisposable
     {
         Fill(Ensure("from"));
         using var tar = new MemoryStream();
-        await _store.PackAsync("from", "", tar, CancellationToken.None);
+        await VolumeStore.PackDirectoryAsync(_store.PathOf("from"), tar, CancellationToken.None);
         foreach (var length in new[] { 700, tar.Length / 2, tar.Length - 1024 })
             await Assert.ThrowsAsync<ContainerException>(() => _store.TakeAsync("to", "a1", new MemoryStream(tar.ToArray(), 0, (int)length), CancellationToken.None));
         Assert.Single(Directory.GetFileSystemEntries(Path.Combine(_directory, "volumes")));
@@ -75,7 +75,7 @@ public sealed class VolumeStoreTests : IDisposable
     {
         using var tar = new MemoryStream();
         File.WriteAllText(Path.Combine(Ensure("from"), "file"), "whole");
-        await _store.PackAsync("from", "", tar, CancellationToken.None);
+        await VolumeStore.PackDirectoryAsync(_store.PathOf("from"), tar, CancellationToken.None);
         tar.Position = 0;
         await _store.TakeAsync("to", "a1", tar, CancellationToken.None);
         var volumes = Path.Combine(_directory, "volumes");
