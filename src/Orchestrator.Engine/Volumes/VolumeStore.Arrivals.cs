@@ -138,6 +138,7 @@ public sealed partial class VolumeStore
     // New files would stay on the agent's disk, and the next boot would mount the old ones over them.
     private void RefuseOtherDisk(string name)
     {
+        CheckDisk(name);
         if (Find(name) is { Source: null } && !IsPooled(name) && PathArrival.DiskOf(PathOf(name)) != DiskOf(name))
             throw new ContainerException(
                 $"the files of volume {name} cannot be replaced, because {PathOf(name)} leads to another disk; let "
@@ -187,6 +188,7 @@ public sealed partial class VolumeStore
         public void Settle(string name, string arrival)
         {
             CheckName(name);
+            store.CheckDisk(name);
             lock (store.LockOf(name))
                 store.Receive(name, arrival);
         }

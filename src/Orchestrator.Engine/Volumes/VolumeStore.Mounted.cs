@@ -48,6 +48,8 @@ public sealed partial class VolumeStore
     internal void Recover(string containerId, IEnumerable<string> names)
     {
         _mountedBy[containerId] = [.. names];
+        foreach (var name in names)
+            NoteDisk(name);
         foreach (var name in names.Where(n => Find(n)?.Source is not null))
             UsersOf(name).Add(containerId);
     }

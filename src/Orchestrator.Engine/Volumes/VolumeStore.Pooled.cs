@@ -48,6 +48,7 @@ public sealed partial class VolumeStore
                 OpenSubvolume(name);
             if (inPool is { } wanted && wanted != IsPooled(name) && (wanted || Find(name)?.StaysInPool != true))
                 Convert(name, wanted);
+            NoteDisk(name);
             _mountedBy.AddOrUpdate(containerId, [name], (_, names) => names.Add(name));
         }
     }

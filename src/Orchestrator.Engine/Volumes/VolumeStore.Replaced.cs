@@ -40,12 +40,15 @@ public sealed partial class VolumeStore
     /// <summary>Removes a volume, but keeps its files among the replaced ones.</summary>
     public void SetAside(string name, string reason)
     {
-        // The files of a pool that is not mounted only seem to be missing.
         lock (LockOf(name))
+        {
+            // The files of a pool that is not mounted only seem to be missing.
             if (Find(name) is { } info && (Identify(name) is not null || (IsPooled(name) && !Pool.IsOpen)))
                 ReplacedFiles.Keep(DirectoryOf(name), name, reason, info.Stamp);
             else
                 Remove(name);
+            ForgetDisk(name);
+        }
     }
 
     /// <summary>Keeps the files of a snapshot among the replaced ones. They take no further room.</summary>

@@ -24,7 +24,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
     public string NodeIdsFile => Path.Combine(root, ".nodes");
 
     public string PathOf(string name) => PathStore.IsPath(name) ? name
-        : SubvolumeIn(DirectoryOf(name)) ?? Path.Combine(root, name, "_data");
+        : SubvolumeIn(DirectoryOf(name)) ?? DataOf(name);
 
     /// <summary>Creates the volume that a mount needs, unless it exists. The files that the image has at
     /// <paramref name="imagePath"/> are copied into a new volume. If <paramref name="image"/> is null, it stays empty.
@@ -36,6 +36,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         CheckName(name);
         lock (LockOf(name))
         {
+            CheckDisk(name);
             if (mount.Found is { } found)
                 Receive(name, found.Arrival);
             var info = Find(name);
@@ -96,6 +97,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         }
         lock (LockOf(name))
         {
+            ForgetDisk(name);
             if (!Directory.Exists(DirectoryOf(name)))
                 return;
             Unmount(DirectoryOf(name));

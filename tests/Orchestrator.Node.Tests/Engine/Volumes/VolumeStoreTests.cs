@@ -162,6 +162,57 @@ public sealed class VolumeStoreTests : IDisposable
         Assert.Contains("leads to another disk", refusal.Message);
     }
 
+    [Theory, InlineData("data/_data"), InlineData("data")]
+    public async Task A_volume_is_refused_without_the_disk_that_it_has_had(string mountPoint)
+    {
+        File.WriteAllText(Path.Combine(Ensure("data"), "row"), "older");
+        var disk = Path.Combine(_directory, "volumes", mountPoint);
+        UseWithDiskAt(disk);
+
+        var refusal = Assert.Throws<ContainerException>(() => Ensure("data"));
+
+        Assert.Contains($"the disk at {disk} is not mounted", refusal.Message);
+        Assert.Throws<ContainerException>(() => _store.Settle("data", ""));
+        await Assert.ThrowsAsync<ContainerException>(() => _store.TakeAsync("data", "a1", _ => Task.CompletedTask));
+        UseWithDiskAt(disk);
+        File.Delete(refusal.Message.Split(' ').Single(word => word.EndsWith(".disk", StringComparison.Ordinal)));
+        Assert.Equal("older", File.ReadAllText(Path.Combine(Ensure("data"), "row")));
+    }
+
+    [Fact]
+    public void The_disk_of_a_running_container_is_noted_by_the_next_agent_and_outlasts_a_boot_without_it()
+    {
+        new VolumeSource("tmpfs", "tmpfs", "").MountAt(Ensure("data"));
+        _store.Recover(Container, ["data"]);
+        Mounts.Unmount(_store.PathOf("data"));
+
+        _store.Recover(Container, ["data"]);
+
+        Assert.Throws<ContainerException>(() => Ensure("data"));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_new_volume_does_not_need_the_disk_of_a_removed_one(bool keepsFiles)
+    {
+        UseWithDiskAt(Ensure("data"));
+
+        if (keepsFiles)
+            _store.SetAside("data", "the volume was removed");
+        else
+            _store.Remove("data");
+
+        Assert.Empty(Directory.GetFileSystemEntries(Ensure("data")));
+    }
+
+    private void UseWithDiskAt(string mountPoint)
+    {
+        new VolumeSource("tmpfs", "tmpfs", "").MountAt(mountPoint);
+        Directory.CreateDirectory(_store.PathOf("data"));
+        Ensure("data");
+        _store.Use("data", Container, inPool: null);
+        Mounts.Unmount(mountPoint);
+    }
+
     private void Says(string words, VolumeSource source) =>
         Assert.StartsWith(words, Assert.Throws<ContainerException>(() => _store.Mount("bad", source, Container, null, "/data")).Message, StringComparison.Ordinal);
 
