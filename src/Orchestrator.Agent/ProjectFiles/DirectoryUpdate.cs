@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Agent.ProjectFiles;
@@ -16,14 +17,9 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
 {
     // With this beginning, the inner directory does not count as data.
     private const string StagingPrefix = ".orc-arrival.update-", Aside = ".old";
-    private const uint Private = 0x1c0, ModesWithoutSetId = 0x3ff;
+    private const uint Private = 0x1c0, ModesWithoutSetId = 0x3ff, GroupAndOthersRead = 0x24;
 
     private readonly HashSet<string> _placed = new(StringComparer.Ordinal);
-    private long? _senderUid;
-
-    /// <summary>If true, new entries get the owner of the directory, because their archive has no real owners.
-    /// </summary>
-    public bool InheritsOwner { get; init; }
 
     /// <summary>Writes the new files, without changing any present one.</summary>
     public void Stage(Stream tar, IReadOnlyDictionary<string, ListedFile> edits)
@@ -36,8 +32,6 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
         while (reader.Next() is { } entry)
             if (ArchiveListing.NameOf(entry) is var name && left.Remove(name, out var next))
                 Write(staging, name, next, entry, reader);
-            else if (name.Length == 0)
-                _senderUid = entry.Uid;
         staging.SyncFileSystem();
         record.Pending.Add(edits.ToDictionary());
         save();
@@ -96,9 +90,7 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
     {
         var key = Bytes(KeyOf(name));
         FileStatus? old = tree.StatusOf(name) is { Kind: FileKind.Regular } status ? status : null;
-        // The owner of the whole checkout is only the user who applies, such as a CI job.
-        var inherits = InheritsOwner || entry.Uid == _senderUid;
-        var (uid, gid) = inherits && tree.Top.Status("."u8) is { } top ? (top.Uid, top.Gid) : (entry.Uid, entry.Gid);
+        var (uid, gid) = OwnerAround(name);
         if (entry.Kind == TarEntryKind.SymbolicLink && staging.TryMakeSymbolicLink(key, entry.LinkName))
             staging.SetOwner(key, uid, gid);
         if (entry.Kind == TarEntryKind.Directory && staging.TryMakeDirectory(key, Private))
@@ -112,8 +104,22 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
         for (var offset = 0L; reader.ReadData() is { IsEmpty: false } part; offset += part.Length)
             ByteDirectory.Write(file, part, offset);
         FileSystem.ChangeOwner(file, old?.Uid ?? uid, old?.Gid ?? gid);
-        var mode = record.Files.GetValueOrDefault(name)?.Mode == next.Mode ? old?.Permissions : null;
-        File.SetUnixFileMode(file, (UnixFileMode)((mode ?? next.Mode) & ModesWithoutSetId));
+        var mode = old?.Permissions is not { } present ? next.Mode
+            : record.Files.TryGetValue(name, out var sent) && DirectoryPlan.AreAlike(sent.Mode, next.Mode) ? present
+            : next.Mode | (present & WritersAmongReaders(next.Mode));
+        File.SetUnixFileMode(file, (UnixFileMode)(mode & ModesWithoutSetId));
+    }
+
+    // A clone has no write permissions for others, so their absence is no wish unless the right to read has gone, too.
+    private static uint WritersAmongReaders(uint mode) => (mode & GroupAndOthersRead) >> 1;
+
+    // The owner in the archive is only the user who applies, such as a CI job. A chosen one is set after the swap.
+    private (uint Uid, uint Gid) OwnerAround(string name)
+    {
+        var parent = ByteName.Split(name).Parent;
+        using var directory = tree.Enter(parent);
+        return directory?.Status("."u8) is { } status ? (status.Uid, status.Gid)
+            : parent.Length > 0 ? OwnerAround(parent) : throw new IOException("the directory has been removed");
     }
 
     private bool Remove(ByteDirectory staging, string name)

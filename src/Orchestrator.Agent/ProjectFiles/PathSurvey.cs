@@ -87,12 +87,15 @@ internal sealed class PathSurvey(
     {
         var facts = directories.Examine(path, question.Offered);
         var isKnown = facts is not null && !directories.HasOtherFiles(path);
-        if (isKnown || question.Files is null || !Directory.Exists(path))
+        if ((isKnown && !directories.LacksSentAccess(path)) || question.Files is null || !Directory.Exists(path))
             return facts;
         try
         {
             var archive = new FileArchive(new SentFiles { Path = path }, question.Files, readBlob);
-            directories.Recognize(path, question.Version, await archive.ReadAsync(), question.Earlier);
+            if (isKnown)
+                directories.NoteSentAccess(path, await archive.ReadAsync());
+            else
+                directories.Recognize(path, question.Version, await archive.ReadAsync(), question.Earlier);
             return directories.Examine(path, question.Offered);
         }
         catch (ContainerException)

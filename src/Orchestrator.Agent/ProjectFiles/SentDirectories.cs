@@ -32,6 +32,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             Save(path, new SentDirectory
             {
                 Inode = tree.Inode, Arrival = ArrivalOf(path), Version = version, Files = { ListingOf(archive) },
+                Access = { SentAccessOf(archive) },
             });
     }
 
@@ -55,10 +56,23 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             Save(path, new SentDirectory
             {
                 Inode = tree.Inode, Arrival = ArrivalOf(path), Files = { closest.Files },
-                Version = ReferenceEquals(closest, current) ? version : "",
+                Version = ReferenceEquals(closest, current) ? version : "", Access = { SentAccessOf(archive) },
                 Foreign = closest.Files.Where(file => !IsThere(file)).Min(file => file.Key) ?? "",
             });
     }
+
+    /// <summary>Returns whether the record is from before 0.8.0, and so has no owners.</summary>
+    public bool LacksSentAccess(string path) => Load(path) is { Access.Count: 0 };
+
+    /// <summary>Completes such a record. An owner that was sent long ago must not replace one that a container has set.
+    /// </summary>
+    /// <param name="archive">The version that the services have now.</param>
+    public void NoteSentAccess(string path, byte[] archive) => With(path, (_, record) =>
+    {
+        record.Access.MergeFrom(SentAccessOf(archive));
+        Save(path, record);
+        return record;
+    });
 
     /// <summary>Returns whether a move or a restore has replaced the files since the record was made.</summary>
     public bool HasOtherFiles(string path) => Load(path) is { } record && record.Arrival != ArrivalOf(path);
@@ -69,7 +83,10 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     {
         var plan = PlanOf(path, tree, record);
         var edits = offered is null ? null : plan.Edits(offered.Files, [""]);
-        var changed = edits is null ? plan.FindChanged() : plan.FindConflict(edits);
+        var access = AccessPlanOf(tree, record).Changes(offered?.Chosen.Where(e => plan.Covers([""], e.Key)) ?? []);
+        // A journal stops the edits of a database, but not a chown.
+        var changed = edits is null ? plan.FindChanged()
+            : edits.Count == 0 && access.Count > 0 ? null : plan.FindConflict(edits);
         var facts = new DirectoryFacts { Version = VersionOf(record, path), Changed = changed ?? "" };
         if (record.Files.TryGetValue(record.Foreign, out var sent) && tree.ContentOf(record.Foreign) != sent.Content)
             facts.Foreign = record.Foreign;
@@ -79,8 +96,11 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         if (changed is not null)
             return facts;
         facts.RemovedCount = plan.RemovedFiles(edits).Count();
-        (facts.Obstacle, facts.EditCount) = (plan.FindObstacle(edits) ?? "", edits.Count);
-        facts.Edits.Add(plan.Describe(edits).Take(FileLimits.EditsShown));
+        var lines = plan.Describe(edits).Concat(
+            access.Where(e => !edits.ContainsKey(e.Key)).Select(e => AccessPlan.Describe(e.Key, e.Value))).ToList();
+        (facts.Obstacle, facts.EditCount) = (plan.FindObstacle(edits) ?? "", lines.Count);
+        facts.Edits.Add(lines.Take(FileLimits.EditsShown));
+        facts.LacksAccess.Add(access.Keys);
         facts.Skipped.Add(plan.Skipped(offered!.Files));
         return facts;
     });
@@ -127,21 +147,56 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             var offered = ListingOf(archive);
             NoteArrived(record, PlanOf(path, tree, record).FindArrived(offered));
             var plan = PlanOf(path, tree, record);
-            var edits = plan.Edits(offered, [.. sources.Select(source => Within(path, source))]);
-            if (plan.FindConflict(edits) is not null || plan.FindObstacle(edits) is not null
+            var parts = sources.Select(source => Within(path, source)).ToList();
+            var edits = plan.Edits(offered, parts);
+            if ((edits.Count > 0 && plan.FindConflict(edits) is not null) || plan.FindObstacle(edits) is not null
                 || edits.Keys.Any(tree.IsOpenForWriting))
                 return record;
             KeepRemoved(path, tree, [.. plan.RemovedFiles(edits)]);
+            ForgetAccess(record, edits);
             // After a crash, the directory has neither the old version nor the new one.
             SetVersion(path, record, sources, "");
-            var update = new DirectoryUpdate(tree, record, () => Save(path, record))
-            {
-                InheritsOwner = DataPaths.IsChosenByCluster(path),
-            };
-            if (edits.Count == 0 || Edit(update, plan, edits, archive))
-                SetVersion(path, record, sources, version);
+            var update = new DirectoryUpdate(tree, record, () => Save(path, record));
+            if (edits.Count > 0 && !Edit(update, plan, edits, archive))
+                return record;
+            var access = new AccessUpdate(tree, name => offered.ContainsKey(name) || plan.IsMounted(name));
+            Grant(tree, record, access, [.. ChosenOf(archive).Where(entry => plan.Covers(parts, entry.Key))]);
+            SetVersion(path, record, sources, version);
             return record;
         });
+
+    private static void Grant(
+        SharedTree tree, SentDirectory record, AccessUpdate update, List<KeyValuePair<string, EntryAccess>> chosen)
+    {
+        var plan = AccessPlanOf(tree, record);
+        var changes = plan.Changes(chosen);
+        foreach (var (name, change) in changes)
+            update.Apply(name, change);
+        if (changes.Count > 0)
+            tree.Top.SyncFileSystem();
+        plan.Note(chosen);
+    }
+
+    // An entry that is made anew has the owner of its directory, whatever was sent for an earlier one of its name.
+    private static void ForgetAccess(SentDirectory record, IReadOnlyDictionary<string, ListedFile> edits)
+    {
+        static string? KindOf(ListedFile? entry) => entry?.Content.Split(' ')[0];
+        foreach (var (name, next) in edits)
+            if (KindOf(record.Files.GetValueOrDefault(name)) != KindOf(next))
+                record.Access.Remove(name);
+    }
+
+    private static AccessPlan AccessPlanOf(SharedTree tree, SentDirectory record) =>
+        new AccessPlan(record.Access, name => AccessUpdate.AccessOf(tree, name));
+
+    private static Dictionary<string, EntryAccess> SentAccessOf(byte[] archive) =>
+        ChosenAccess.List(archive).DistinctBy(each => each.Name).ToDictionary(
+            each => each.Name, each => AccessPlan.Of(each.Entry.Uid, each.Entry.Gid, each.Entry.Mode));
+
+    private static IEnumerable<KeyValuePair<string, EntryAccess>> ChosenOf(byte[] archive) =>
+        from each in ChosenAccess.List(archive).DistinctBy(each => each.Name)
+        where each.Chosen is not null
+        select KeyValuePair.Create(each.Name, AccessPlan.Of(each.Chosen!.Uid, each.Chosen.Gid, each.Chosen.Mode));
 
     private static void NoteArrived(SentDirectory record, List<(string Name, ListedFile Next)> arrived)
     {

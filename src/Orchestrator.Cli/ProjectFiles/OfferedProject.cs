@@ -25,7 +25,7 @@ internal sealed class OfferedProject
         var paths = compose.ProjectPaths.Where(p => !LocalEntries.IsSpecial(p.Local)).ToDictionary(p => p.Source);
         Offer.Paths.Add(PathGrouping.Of(compose.Spec, paths.ToDictionary(p => p.Key, p => KindOf(p.Value.Local))));
         foreach (var offered in Offer.Paths)
-            Pack(offered, paths[offered.Path]);
+            Pack(compose.Spec, offered, paths[offered.Path]);
     }
 
     public ProjectOffer Offer { get; } = new();
@@ -85,15 +85,17 @@ internal sealed class OfferedProject
     private static LocalKind KindOf(string path) =>
         Directory.Exists(path) ? LocalKind.Directory : File.Exists(path) ? LocalKind.File : LocalKind.Missing;
 
-    private void Pack(OfferedPath offered, ProjectPath path)
+    private void Pack(StackSpec stack, OfferedPath offered, ProjectPath path)
     {
         offered.Place = path.Place;
         try
         {
+            var owners = offered.Delivery is Delivery.WritableDirectory
+                ? CheckoutOwners.Of(stack, offered, path.Project) : null;
             if (HasFiles(path.Local, offered.Delivery))
-                Add(offered, path, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered)));
+                Add(offered, path, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered), owners));
             else if (Directory.Exists(path.Local))
-                AddEmpty(offered, path);
+                AddEmpty(offered, path, owners);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -133,11 +135,11 @@ internal sealed class OfferedProject
             offered.Archive = UnsafeByteOperations.UnsafeWrap(archive);
     }
 
-    private void AddEmpty(OfferedPath offered, ProjectPath path)
+    private void AddEmpty(OfferedPath offered, ProjectPath path, CheckoutOwners? owners)
     {
         try
         {
-            var archive = ProjectArchive.Pack(path.Local, path.Project);
+            var archive = ProjectArchive.Pack(path.Local, path.Project, owners: owners);
             offered.EmptyArchive = UnsafeByteOperations.UnsafeWrap(archive);
             AddListing(offered, archive);
         }
@@ -147,9 +149,16 @@ internal sealed class OfferedProject
         }
     }
 
-    private void AddListing(OfferedPath offered, byte[] archive) => DirectoryListing.Add(
-        offered, [.. ArchiveListing.Of(new MemoryStream(archive))],
-        FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0));
+    private void AddListing(OfferedPath offered, byte[] archive)
+    {
+        var bytesLeft = FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0);
+        DirectoryListing.Add(offered, [.. ArchiveListing.Of(new MemoryStream(archive))], bytesLeft);
+        foreach (var (name, _, chosen) in ChosenAccess.List(archive))
+            if (chosen is not null)
+                offered.Listing?.Chosen[name] = AccessPlan.Of(chosen.Uid, chosen.Gid, chosen.Mode);
+        if (offered.Listing?.CalculateSize() > bytesLeft)
+            offered.Listing.Chosen.Clear();
+    }
 
     private async Task UploadAsync(Session session, string path, CancellationToken cancellation)
     {

@@ -12,11 +12,13 @@ internal static class ProjectArchive
     /// <exception cref="IOException">The files are too large, or a link leaves the project.</exception>
     /// <exception cref="UnauthorizedAccessException">A file cannot be read.</exception>
     /// <param name="withGit">The project's own repository is usually left out, because it can hold credentials.</param>
-    public static byte[] Pack(string path, string project, bool withGit = false)
+    /// <param name="owners">Marks the entries of a writable path.</param>
+    public static byte[] Pack(string path, string project, bool withGit = false, CheckoutOwners? owners = null)
     {
         using var tar = new MemoryStream();
         // All files are listed first, so that a huge directory is refused without being read.
-        LocalEntries.Pack([.. List(path, project, withGit)], tar);
+        var entries = List(path, project, withGit).Select(each => (each.File, owners?.Mark(each.Entry) ?? each.Entry));
+        LocalEntries.Pack([.. entries], tar);
         CheckLimits(tar.Length, 0);
         return tar.ToArray();
     }
@@ -24,7 +26,7 @@ internal static class ProjectArchive
     /// <summary>Returns the digests that tell whether another checkout has sent the same files.</summary>
     public static Dictionary<string, ByteString> DigestsOf(OfferedPath offered, byte[] archive, string project)
     {
-        var top = LocalEntries.Walk(LocalEntries.At(new ProjectLinks(project).Follow(project)), ".").First().Entry;
+        var top = TopOf(project);
         var digest = new ContentDigest(offered.Delivery is Delivery.WritableFile or Delivery.WritableDirectory)
         {
             UsualOwner = (top.Uid, top.Gid), IsOpenToAll = ((UnixFileMode)top.Mode).HasFlag(UnixFileMode.OtherWrite),
@@ -33,6 +35,9 @@ internal static class ProjectArchive
         var digests = digest.Of(archive, sources.Select(source => source[offered.Path.Length..].TrimStart('/')));
         return sources.Zip(digests.Select(bytes => ByteString.CopyFrom(bytes))).ToDictionary();
     }
+
+    public static TarEntry TopOf(string project) =>
+        LocalEntries.Walk(LocalEntries.At(new ProjectLinks(project).Follow(project)), ".").First().Entry;
 
     private static IEnumerable<(FileSystemInfo File, TarEntry Entry)> List(string path, string project, bool withGit)
     {

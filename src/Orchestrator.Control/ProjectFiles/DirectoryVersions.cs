@@ -24,25 +24,28 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
 
     /// <summary>Returns the present version if the offer differs from it only as checkouts do. A version whose archive
     /// is lost does not count, because this client cannot send it again.</summary>
-    public string? FindEqual(OfferedPath path)
+    public string? FindEqual(OfferedPath path, NodeAnswers answers)
     {
         var current = SentMounts.FilesOf(_mounts, path.Path)
             ?? SentMounts.FilesOf(_mounts, PrivatePaths.Of(stack, path.Path));
         return current?.Delivery == path.Delivery && IsEqual(path, path.Path, current) == true
+            && !answers.LacksAccess(path.Path, path.Path)
             && Open(current.Version) is not { Archive.IsEmpty: true, BlobDigest: "" } ? current.Version : null;
     }
 
     /// <summary>Returns the files for one source of a directory. Its services keep their version unless their part has
     /// changed, so that an edit of the code does not restart the database beside it.</summary>
     /// <param name="offered">The version of the client's files.</param>
-    public SentFiles? FilesOf(OfferedPath path, string source, SendingDecision decision, string? offered)
+    public SentFiles? FilesOf(
+        OfferedPath path, string source, SendingDecision decision, string? offered, NodeAnswers answers)
     {
         var own = _mounts.Find(mount => DataPaths.Of(mount) == source && mount.Files?.Path == path.Path)?.Files;
         if (source == path.Path || decision.Files is not { Delivery: Delivery.WritableDirectory } files
             || own is not { Delivery: Delivery.WritableDirectory })
             return decision.Files;
         var stays = files.Version != offered || decision.Skipped.Contains(source, StringComparer.Ordinal)
-            || (IsEqual(path, source, own) ?? files.Equals(CurrentOf(path)));
+            || (!answers.LacksAccess(path.Path, source)
+                && (IsEqual(path, source, own) ?? files.Equals(CurrentOf(path))));
         return stays ? own : files;
     }
 

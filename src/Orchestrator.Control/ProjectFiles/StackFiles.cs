@@ -85,13 +85,15 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
     {
         foreach (var path in offer.Paths)
             versions.AcceptEmptied(path);
-        string? OfferedVersion(OfferedPath path) => versions.FindEqual(path) ?? VersionOf(state, spec.Name, path);
+        string? OfferedVersion(OfferedPath path) =>
+            versions.FindEqual(path, answers) ?? VersionOf(state, spec.Name, path);
         var decisions = offer.Paths.Select(path => (Path: path, Decision: new Sending(
             state, spec.Name, path, OfferedVersion(path), answers).Decide())).ToList();
         if (decisions.Select(d => d.Decision.Error).OfType<string>().ToList() is [_, ..] errors)
             throw Refusals.Invalid(string.Join('\n', errors));
         SentMounts.Set(spec, source => decisions.Where(d => d.Path.Sources.Contains(source))
-            .Select(d => versions.FilesOf(d.Path, source, d.Decision, OfferedVersion(d.Path))).FirstOrDefault());
+            .Select(d => versions.FilesOf(d.Path, source, d.Decision, OfferedVersion(d.Path), answers))
+            .FirstOrDefault());
         decisions.ForEach(d => resolved.Add(d.Path, d.Decision));
         foreach (var (path, decision) in decisions)
             if (decision.Files is { } files && files.Version == VersionOf(state, spec.Name, path))

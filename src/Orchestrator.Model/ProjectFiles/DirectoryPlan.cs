@@ -14,7 +14,7 @@ public sealed class DirectoryPlan(
 {
     public const string Directory = "directory";
 
-    private const uint GroupWrites = 0x10;
+    private const uint GroupAndOthersWrite = 0x12;
 
     private static readonly string[] s_journalEndings = ["-wal", ".wal", "-journal", ".journal"];
 
@@ -57,9 +57,8 @@ public sealed class DirectoryPlan(
         foreach (var name in sent.Keys.Except(FindKeptDirectories(offered)).Union(offered.Keys, StringComparer.Ordinal))
         {
             var (old, next) = (sent.GetValueOrDefault(name), offered.GetValueOrDefault(name) ?? new ListedFile());
-            var isInPart = parts.Any(part =>
-                part.Length == 0 || DataPaths.IsWithin(name, part) || (old is null && IsBelow(part, name)));
-            if (!isInPart || IsAlike(old, next) || _beganEmpty.Exists(empty => DataPaths.IsWithin(name, empty)))
+            var leadsToPart = old is null && parts.Any(part => IsBelow(part, name) && !IsSkipped(name));
+            if (!(Covers(parts, name) || leadsToPart) || IsAlike(old, next))
                 continue;
             // An equal entry of a container stays that container's, so that no later version removes it. A new mode
             // alone is no reason to touch a file that a container has changed.
@@ -68,6 +67,14 @@ public sealed class DirectoryPlan(
         }
         return edits;
     }
+
+    /// <summary>Returns whether an update of these inner paths may change an entry.</summary>
+    public bool Covers(IReadOnlyList<string> parts, string name) =>
+        parts.Any(part => part.Length == 0 || DataPaths.IsWithin(name, part)) && !IsSkipped(name);
+
+    /// <summary>Returns whether two modes differ only as those of two checkouts do. Write permissions that somebody has
+    /// added on purpose are a matter of <see cref="AccessPlan"/>.</summary>
+    public static bool AreAlike(uint mode, uint other) => (mode | GroupAndOthersWrite) == (other | GroupAndOthersWrite);
 
     /// <summary>Returns the reason why the edits would destroy something, or null if they can be made.</summary>
     public string? FindObstacle(IReadOnlyDictionary<string, ListedFile> edits)
@@ -131,9 +138,10 @@ public sealed class DirectoryPlan(
         .Select(ending => journal[..^ending.Length]).Where(name => name is not ("" or [.., '/']))
         .FirstOrDefault(name => !sent.ContainsKey(name) && contentOf(name) is not ("" or Directory));
 
-    // The umask of a checkout decides whether the group may write.
+    private bool IsSkipped(string name) => _beganEmpty.Exists(empty => DataPaths.IsWithin(name, empty));
+
     private static bool IsAlike(ListedFile? old, ListedFile next) =>
-        old?.Content == next.Content && (old.Mode | GroupWrites) == (next.Mode | GroupWrites);
+        old?.Content == next.Content && AreAlike(old.Mode, next.Mode);
 
     private static string VerbOf(ListedFile? old, ListedFile next) => (old, next.Content) switch
     {

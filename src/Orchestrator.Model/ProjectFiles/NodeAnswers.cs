@@ -27,6 +27,11 @@ public sealed record NodeAnswers(IReadOnlyDictionary<string, ExaminePathsRespons
     public PathFacts? FactsOf(Node node, string path) =>
         ByNodeId.GetValueOrDefault(node.Id)?.Facts.GetValueOrDefault(path);
 
+    /// <summary>Returns whether a node lacks a chosen owner or mode within one source of a directory.</summary>
+    public bool LacksAccess(string path, string source) => ByNodeId.Values
+        .SelectMany(answer => answer.Facts.GetValueOrDefault(path)?.Directory?.LacksAccess ?? [])
+        .Any(name => DataPaths.IsWithin($"{path}/{name}", source));
+
     internal static string Names(IEnumerable<string> hostnames)
     {
         var names = hostnames.Order(StringComparer.Ordinal).ToList();

@@ -24,7 +24,7 @@ public sealed record ContentDigest(bool IsWritable)
         var entries = new List<(string Name, string Content, TarEntry Entry)>();
         while (reader.Next() is { } entry)
             entries.Add((ArchiveListing.NameOf(entry), ArchiveListing.ContentOf(entry, reader) ?? "", entry));
-        // The owners and the top of a writable directory belong to its node, because many images change them.
+        // Only the node of a writable directory knows whether it lacks a chosen owner, or the mode of the top.
         var isOfNode = IsWritable && entries is [{ Name: "" }, ..];
         var usual = UsualOwner ?? entries.Select(each => (each.Entry.Uid, each.Entry.Gid)).FirstOrDefault();
         var lines = entries.Skip(isOfNode ? 1 : 0).Select(each => (each.Name, Text: FormattableString.Invariant(

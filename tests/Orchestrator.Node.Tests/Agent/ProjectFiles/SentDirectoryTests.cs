@@ -307,22 +307,6 @@ public sealed class SentDirectoryTests : IDisposable
         Assert.Equal(name, Directories.Examine(Config, null)!.Changed);
     }
 
-    [Theory, InlineData(1002, 0), InlineData(472, 472)]
-    public void A_new_file_of_the_user_who_applies_gets_the_owner_of_the_directory(int sent, long owner)
-    {
-        Fill("a=1");
-        using var tar = new MemoryStream();
-        using (var writer = new System.Formats.Tar.TarWriter(tar, leaveOpen: true))
-        {
-            writer.WriteEntry(new UstarTarEntry(TarEntryType.Directory, ".") { Uid = 1002 });
-            writer.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, "page") { Uid = sent });
-        }
-
-        Directories.Update(Config, [Config], "v2", tar.ToArray());
-
-        Assert.Equal(owner, FileSystem.Status($"{Config}/page")!.Value.Uid);
-    }
-
     [Fact]
     public void Empty_directories_that_a_clone_lacks_stay_unless_their_parent_is_removed()
     {
