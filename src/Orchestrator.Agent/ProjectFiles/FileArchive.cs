@@ -52,6 +52,10 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
     public async Task<byte[]> ReadAsync() =>
         _archive ??= Stored.Archive.IsEmpty ? await OpenBlobAsync() : Stored.Archive.ToByteArray();
 
+    /// <summary>Returns the chosen owner and mode of a single file.</summary>
+    /// <exception cref="ContainerException">No node has the archive, or it is damaged.</exception>
+    public async Task<ChosenAccess?> ReadChosenAsync() => ChosenAccess.List(await ReadAsync()).FirstOrDefault().Chosen;
+
     private async Task<byte[]> OpenBlobAsync()
     {
         if (!Digest.TryParse(Stored.BlobDigest, out var digest))

@@ -148,10 +148,27 @@ internal sealed class FileDeliveries(
             });
         }
         else if (archive.Sent.Delivery == Delivery.WritableFile)
-            await paths.PlaceAsync(path, version, replica.FoundVolumes.ContainsKey(path), archive.UnpackAsync);
+            await PlaceAsync(archive, hasHadData: replica.FoundVolumes.ContainsKey(path));
         else if (!paths.IsOwn(path))
             return await CopyAsync(archive);
         return null;
+    }
+
+    private async Task PlaceAsync(FileArchive archive, bool hasHadData)
+    {
+        var (path, version) = (archive.Sent.Path, archive.Sent.Version);
+        // Files from Git or a text go to the service's user, who may be another one by now.
+        await paths.PlaceAsync(
+            path, version, hasHadData, archive.UnpackAsync,
+            DataPaths.IsChosenByCluster(path) ? null : archive.ReadChosenAsync);
+        try
+        {
+            await paths.GrantAsync(path, version, archive.ReadChosenAsync);
+        }
+        catch (ContainerException)
+        {
+            // The replica has its data, so a lost archive must not stop it. The next start tries again.
+        }
     }
 
     private async Task<string> CopyAsync(FileArchive archive)

@@ -90,7 +90,7 @@ internal sealed class OfferedProject
         offered.Place = path.Place;
         try
         {
-            var owners = offered.Delivery is Delivery.WritableDirectory
+            var owners = offered.Delivery is Delivery.WritableDirectory or Delivery.WritableFile
                 ? CheckoutOwners.Of(stack, offered, path.Project) : null;
             if (HasFiles(path.Local, offered.Delivery))
                 Add(offered, path, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered), owners));
@@ -128,6 +128,8 @@ internal sealed class OfferedProject
         offered.HasCipherText = CipherText.IsIn(archive);
         if (offered.Delivery == Delivery.WritableDirectory)
             AddListing(offered, archive);
+        if (offered.Delivery == Delivery.WritableFile)
+            ProjectArchive.DescribeFile(offered, archive, path.Project);
         offered.ContentDigests.Add(ProjectArchive.DigestsOf(offered, archive, path.Project));
         offered.Digest = ByteString.CopyFrom(SHA256.HashData(archive));
         if (archive.Length <= FileLimits.SmallBytesMost

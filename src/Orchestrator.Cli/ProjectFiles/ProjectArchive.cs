@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Google.Protobuf;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Model;
@@ -34,6 +36,20 @@ internal static class ProjectArchive
         var sources = offered.Sources.Union([offered.Path]).ToList();
         var digests = digest.Of(archive, sources.Select(source => source[offered.Path.Length..].TrimStart('/')));
         return sources.Zip(digests.Select(bytes => ByteString.CopyFrom(bytes))).ToDictionary();
+    }
+
+    /// <summary>Lets the servers tell a chown of a single writable file from an edit, and from another checkout.
+    /// </summary>
+    public static void DescribeFile(OfferedPath offered, byte[] archive, string project)
+    {
+        const uint groupAndOthersWrite = 0x12;
+        var (_, entry, chosen) = ChosenAccess.List(archive).Single();
+        var (_, content, mode) = ArchiveListing.Of(new MemoryStream(archive)).Single();
+        // People take such a file over with a chown to themselves, which leaves no mark.
+        var isOfRoot = entry.Uid == 0 && TopOf(project).Uid != 0;
+        var text = FormattableString.Invariant($"{content} {mode | groupAndOthersWrite} {isOfRoot}");
+        offered.SourceDigests[offered.Path] = ByteString.CopyFrom(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+        offered.HasChosenAccess = chosen is not null;
     }
 
     public static TarEntry TopOf(string project) =>

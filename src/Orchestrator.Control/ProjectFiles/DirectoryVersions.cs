@@ -28,10 +28,17 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
     {
         var current = SentMounts.FilesOf(_mounts, path.Path)
             ?? SentMounts.FilesOf(_mounts, PrivatePaths.Of(stack, path.Path));
-        return current?.Delivery == path.Delivery && IsEqual(path, path.Path, current) == true
+        return current?.Delivery == path.Delivery
+            && (IsEqual(path, path.Path, current) == true || (IsSameFile(path) && !path.HasChosenAccess))
             && !answers.LacksAccess(path.Path, path.Path)
             && Open(current.Version) is not { Archive.IsEmpty: true, BlobDigest: "" } ? current.Version : null;
     }
+
+    /// <summary>Returns whether a writable file differs from the present one at most in owner and write bits.</summary>
+    public bool IsSameFile(OfferedPath path) => path.Delivery == Delivery.WritableFile
+        && SentMounts.FilesOf(_mounts, path.Path) is { Delivery: Delivery.WritableFile } current
+        && path.SourceDigests.TryGetValue(path.Path, out var digest)
+        && digest == Open(current.Version)?.SourceDigests.GetValueOrDefault(path.Path);
 
     /// <summary>Returns the files for one source of a directory. Its services keep their version unless their part has
     /// changed, so that an edit of the code does not restart the database beside it.</summary>

@@ -88,7 +88,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         string? OfferedVersion(OfferedPath path) =>
             versions.FindEqual(path, answers) ?? VersionOf(state, spec.Name, path);
         var decisions = offer.Paths.Select(path => (Path: path, Decision: new Sending(
-            state, spec.Name, path, OfferedVersion(path), answers).Decide())).ToList();
+            state, spec.Name, path, OfferedVersion(path), answers, versions.IsSameFile(path)).Decide())).ToList();
         if (decisions.Select(d => d.Decision.Error).OfType<string>().ToList() is [_, ..] errors)
             throw Refusals.Invalid(string.Join('\n', errors));
         SentMounts.Set(spec, source => decisions.Where(d => d.Path.Sources.Contains(source))

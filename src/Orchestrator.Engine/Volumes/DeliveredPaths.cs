@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Orchestrator.Execution;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Volumes;
 
@@ -75,7 +76,11 @@ public sealed class DeliveredPaths
     /// <param name="version">The version of the file.</param>
     /// <param name="hasHadData">True if a container may have changed the file.</param>
     /// <param name="unpack">Writes the file into an empty directory, and returns its path.</param>
-    public async Task PlaceAsync(string file, string version, bool hasHadData, Func<string, Task<string>> unpack)
+    /// <param name="readChosen">If it is set, the file keeps its owner and write bits, except for those that this
+    /// returns. The archive's own may only be those of another checkout.</param>
+    public async Task PlaceAsync(
+        string file, string version, bool hasHadData, Func<string, Task<string>> unpack,
+        Func<Task<ChosenAccess?>>? readChosen = null)
     {
         var known = _all.GetValueOrDefault(file);
         var isCurrent = known?.Version == version && known.Stamps.FirstOrDefault() == StampOf(file);
@@ -86,6 +91,11 @@ public sealed class DeliveredPaths
         try
         {
             var written = await unpack(Directory.CreateDirectory(aside, Private).FullName);
+            if (readChosen is not null)
+            {
+                DeliveredAccess.Give(written, DeliveredAccess.Of(file) ?? known?.Access);
+                DeliveredAccess.Give(written, await readChosen());
+            }
             if (MayReplace(file))
                 Replace(file, version, written);
         }
@@ -95,12 +105,21 @@ public sealed class DeliveredPaths
         }
     }
 
+    /// <summary>Gives a file that a container has changed the chosen owner and mode of a new version.</summary>
+    public async Task GrantAsync(string file, string version, Func<Task<ChosenAccess?>> readChosen)
+    {
+        if (!IsRewritten(file) || _all[file].Version == version)
+            return;
+        DeliveredAccess.Give(file, await readChosen());
+        Save(_all[file] with { Version = version });
+    }
+
     /// <summary>Deletes a file that nobody has changed, because it may hold a key.</summary>
     public void RemoveUnchanged(string file)
     {
         if (!IsUnchanged(file))
             return;
-        Save(_all[file] with { IsRemoved = true });
+        Save(_all[file] with { IsRemoved = true, Access = DeliveredAccess.Of(file) });
         DurableFile.Delete(file);
     }
 

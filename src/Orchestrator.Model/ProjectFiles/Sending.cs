@@ -9,7 +9,10 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="offer">The path on the client.</param>
 /// <param name="version">The version of the client's files; null if it sends none.</param>
 /// <param name="answers">The answers of the nodes.</param>
-public sealed class Sending(ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers)
+/// <param name="isSameFile">True if a single file has at most a new owner or mode, which a modified file gets, too.
+/// </param>
+public sealed class Sending(
+    ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers, bool isSameFile = false)
 {
     internal const string Copy = "the files of this machine are not sent there, but `orc cp` copies them";
 
@@ -56,7 +59,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     private SendingDecision DecideVersion()
     {
         if (Offered is { } offered)
-            return Current is null || Current.Equals(offered) ? With(offered) : WithEdit(offered);
+            return Current is null || Current.Equals(offered) || isSameFile ? With(offered) : WithEdit(offered);
         if (offer.Problem.Length > 0)
             return Current is null && IsOnSomeNode ? With(null, NotSent) : Refused(NotSent);
         return Current is not null || (WasSent && !IsOnSomeNode)

@@ -1,4 +1,6 @@
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 using Xunit;
 
 namespace Orchestrator.Tests.Engine.Volumes;
@@ -93,14 +95,44 @@ public sealed class DeliveredPathsTests : IDisposable
         Assert.Equal([$"{Data}/first"], Directory.GetFileSystemEntries(Data));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_file_keeps_its_chosen_owner_and_write_bits_in_a_version_without_them(bool isRemovedBetween)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        await PlaceAsync("one", chosen: new ChosenAccess(70, 71, 0b110_110_110));
+        if (isRemovedBetween)
+            Paths.RemoveUnchanged(Config);
+
+        await PlaceAsync("two");
+
+        var status = FileSystem.Status(Config)!.Value;
+        Assert.Equal((70u, 71u, 0b110_110_110u), (status.Uid, status.Gid, status.Permissions));
+        Assert.Equal(("two", true), (File.ReadAllText(Config), Paths.IsUnchanged(Config)));
+    }
+
+    [Fact]
+    public async Task A_modified_file_gets_a_chosen_owner_once_and_keeps_its_content()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        await PlaceAsync("one");
+        File.WriteAllText(Config, "own");
+
+        foreach (var owner in new uint[] { 70, 71 })
+            await Paths.GrantAsync(Config, "two", () => Task.FromResult<ChosenAccess?>(new(owner, null, 0)));
+
+        Assert.Equal(70u, FileSystem.Status(Config)!.Value.Uid);
+        Assert.Equal(("own", true), (File.ReadAllText(Config), Paths.IsRewritten(Config)));
+    }
+
     private Task FillAsync(string name) =>
         Paths.FillAsync(Data, name, hasHadData: false, place => File.WriteAllTextAsync($"{place}/{name}", ""));
 
-    private Task PlaceAsync(string version, bool hasHadData = false) =>
+    private Task PlaceAsync(string version, bool hasHadData = false, ChosenAccess? chosen = null) =>
         Paths.PlaceAsync(Config, version, hasHadData, async place =>
         {
             await File.WriteAllTextAsync($"{place}/file", version);
             File.SetLastWriteTimeUtc($"{place}/file", DateTime.UnixEpoch);
+            File.SetUnixFileMode($"{place}/file", (UnixFileMode)0b110_100_100);
             return $"{place}/file";
-        });
+        }, () => Task.FromResult(chosen));
 }
