@@ -104,7 +104,7 @@ public static class ComposeLoader
         result.Facts.IsNamedByDirectory = StackName.IsOfDirectory(roots, request.StackName, variables.Find);
         if (StackName.IsFixed(roots, request.StackName, variables.Find))
             result.Facts.NamedBy = string.Join(' ', files.Select(Path.GetFileName));
-        return result with { LocalDirectory = request.Directory };
+        return result with { LocalDirectory = request.Directory, WrittenName = StackName.FindWritten(roots)?.Value };
     }
 
     /// <summary>Reads a file in the format of <c>.env</c>. Warnings count as errors, because a dollar sign in a

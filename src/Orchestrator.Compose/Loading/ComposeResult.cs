@@ -25,6 +25,9 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
     /// <summary>The facts that the cluster needs beside the spec.</summary>
     public ProjectFacts Facts { get; init; } = new ProjectFacts();
 
+    /// <summary>The value of <c>name</c> in the files, with its variables as they are written.</summary>
+    internal string? WrittenName { get; init; }
+
     /// <summary>The directory of the compose file, in the form that it would have on the nodes.</summary>
     public string Directory { get; init; } = "";
 

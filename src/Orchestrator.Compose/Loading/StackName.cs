@@ -45,7 +45,7 @@ internal static partial class StackName
             report.Warn(written.At, "name", message);
     }
 
-    private static YamlScalar? FindWritten(IReadOnlyList<YamlMapping> roots) =>
+    public static YamlScalar? FindWritten(IReadOnlyList<YamlMapping> roots) =>
         roots.SelectMany(root => root.Entries).LastOrDefault(entry => entry.Key == "name").Value
             is YamlScalar { IsNull: false } written ? written : null;
 

@@ -24,6 +24,9 @@ public sealed class TextProject
         _files = sent.Files.Prepend(KeyValuePair.Create(First, sent.Compose)).DistinctBy(file => PathOf(file.Key))
             .ToDictionary(file => PathOf(file.Key), file => file.Value);
         Loaded = ProjectHome.Move(Load(), cluster.Home);
+        // A text always comes with the name of its stack, so only a different one means a second copy.
+        if (Loaded.WrittenName == sent.Stack)
+            Loaded.Facts.NamedBy = First;
         foreach (var secret in (Loaded.Spec?.Secrets ?? []).Where(HiddenSecrets.IsHidden))
         {
             secret.Content = ByteString.Empty;

@@ -96,13 +96,14 @@ internal sealed record ResolvedStack(
         return this with { Facts = facts, Project = isRecorded ? record : null };
     }
 
-    // Only an apply from a directory tells where the stack and its name come from.
+    // Only an apply from a directory tells where the stack comes from, so no other way replaces its facts.
     private void AddSource(ProjectRecord record, ProjectFacts project)
     {
         var known = State.Stacks.GetValueOrDefault(Spec.Name)?.Project;
         var isOfDirectory = project.Identity?.CalculateSize() <= NameLengthMost;
         record.Identity = isOfDirectory ? project.Identity : known?.Identity;
-        if (isOfDirectory && State.FormatLevel >= FormatLevel.Eighth && project.NamedBy.Length <= NameLengthMost)
+        if ((isOfDirectory || record.Identity is null) && State.FormatLevel >= FormatLevel.Eighth
+            && project.NamedBy.Length <= NameLengthMost)
             record.NamedBy = project.NamedBy;
         else if (known is { HasNamedBy: true })
             record.NamedBy = known.NamedBy;

@@ -1,9 +1,9 @@
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Lets an apply remove a service without a question only if it has left the file of the same project.
-/// </summary>
+/// <summary>Finds the applies that give a stack to another project, or a project to another stack.</summary>
 internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
 {
     private const string OwnName = "if this is another project, give it its own `name:` at the top of its file";
@@ -12,31 +12,27 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
 
     private ProjectRecord Sent => stack.Put!.Project;
 
+    private ProjectIdentity? Identity => stack.Put!.Project?.Identity;
+
     private List<Service> Removed => field ??=
         [.. StackChange.ServicesOf(stack.State, stack.Name).ExceptBy(stack.Staying.Select(s => s.Name), s => s.Name)];
 
     public IEnumerable<ChangeFinding> Find()
     {
-        if (stack.Put?.Project is null)
+        if (stack.Put is null)
             return [];
-        return Known is null ? OfNewName() : [.. OfOtherProject(), .. OfProfiles()];
+        if (Known is null)
+            return OfRename().Concat(OfSecondCopy()).Take(1);
+        return stack.Put.Project is null ? [] : [.. OfOtherProject(), .. OfProfiles()];
     }
-
-    private static bool IsSame(ProjectIdentity one, ProjectIdentity other)
-    {
-        var isOneRepository = AreEqual(one.FirstCommit, other.FirstCommit) || AreEqual(one.Remote, other.Remote);
-        return one.Directory == other.Directory || (isOneRepository && one.InRepository == other.InRepository);
-    }
-
-    private static bool AreEqual(string one, string other) => one.Length > 0 && one == other;
 
     private IEnumerable<ChangeFinding> OfOtherProject()
     {
         if (!facts.IsNamedByDirectory || Known!.Project?.Identity is not { } earlier
-            || Sent.Identity is not { } identity || IsSame(earlier, identity))
+            || Sent.Identity is not { } identity || ProjectTraces.AreSame(earlier, identity))
             return [];
         var isOtherRepository = earlier.FirstCommit.Length > 0 && identity.FirstCommit.Length > 0
-            && earlier.FirstCommit != identity.FirstCommit && !AreEqual(earlier.Remote, identity.Remote);
+            && !ProjectTraces.HaveOneRepository(earlier, identity);
         var replaced = stack.Services.FirstOrDefault(service => service.Before is { } old
             && (isOtherRepository ? !old.Spec.Equals(service.After)
                 : !ServiceChange.HaveOneProgram(old.Spec, service.After)));
@@ -68,26 +64,35 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
             $"the apply would remove service {service.Name}, because none of its profiles is active",
             "name its profile with --profile, or with COMPOSE_PROFILES in .env").Identify("profile");
 
-    private IEnumerable<ChangeFinding> OfNewName() => (
-        from other in Sent.Identity is null ? [] : stack.State.Stacks.Values
-        where other is { Project.Identity: not null, Preview: null, RenamedTo: "" }
-            && IsSame(other.Project.Identity, Sent.Identity!) && HasSameVolume(other)
-        let isRename = IsFormerName(other)
-        orderby isRename descending
-        let problem =
-            $"this project runs as stack {other.Name} already, and stack {stack.Name} does not get its volumes"
-        let remedy = $"if only the name changes, `orc stack rename {other.Name} {stack.Name}` must come first"
-        select isRename
-            ? stack.Create(FindingKind.OtherData, "", other.Name, problem, $"{remedy}; for a second copy, use --name")
-                .Identify("name")
-            : new ChangeFinding(FindingKind.NewName, "", problem, remedy)).Take(1);
+    // A name from a flag or a variable means a second copy.
+    private IEnumerable<ChangeFinding> OfRename() =>
+        from left in facts.NamedBy.Length > 0 ? ForeignData.Find(stack) : []
+        where IsFormerName(left.Project) && left.HasFiles(facts)
+        select stack.Create(
+            FindingKind.OtherData, "", left.Stack, DescribeOther(left.Stack),
+            $"{AdviseRename(left.Stack)}; for a second copy, keep the file's name, and "
+            + (Identity is null ? "enter another one for the stack" : "use --name")).Identify("name");
+
+    // Other files mean a second copy, too. A record without that fact counts as the same files.
+    private bool IsFormerName(ProjectTrace other) => Identity is null
+        ? other is not { HasNamedBy: true, NamedBy: "" } && other.Outline == ProjectTraces.OutlineOf(stack.Put!.Spec)
+        : ProjectTraces.AreSame(other.Identity, Identity) && (!other.HasNamedBy || other.NamedBy == facts.NamedBy);
+
+    private IEnumerable<ChangeFinding> OfSecondCopy() =>
+        from other in stack.State.Stacks.Values
+        where other is { Preview: null, RenamedTo: "" } && ProjectTraces.AreSame(other.Project?.Identity, Identity)
+            && HasSameVolume(other)
+        select new ChangeFinding(FindingKind.NewName, "", DescribeOther(other.Name), AdviseRename(other.Name));
 
     private bool HasSameVolume(Stack other) => other.Spec.Volumes.Where(volume => volume.ExternalName.Length == 0)
         .IntersectBy(stack.Put!.Spec.Volumes.Select(volume => volume.Name), volume => volume.Name).Any();
 
-    // Other files, a flag or a variable mean a second copy. A record without that fact counts as the same files.
-    private bool IsFormerName(Stack other) => facts.NamedBy.Length > 0
-        && (!other.Project.HasNamedBy || other.Project.NamedBy == facts.NamedBy)
-        && stack.State.Volumes.Values.Any(
-            volume => volume.Stack == other.Name && volume.Copies.Any(copy => copy.Filled || copy.Doubtful));
+    private string DescribeOther(string other) => "this project "
+        + (stack.State.Stacks.ContainsKey(other) ? $"runs as stack {other} already" : $"has run as stack {other}")
+        + $", and stack {stack.Name} does not get its volumes";
+
+    // Only the rename of a stack also takes its generated passwords and its directory along.
+    private string AdviseRename(string other) => stack.State.Stacks.ContainsKey(other)
+        ? $"if only the name changes, `orc stack rename {other} {stack.Name}` must come first"
+        : $"to keep the data, first apply it as {other} again, and run `orc stack rename {other} {stack.Name}`";
 }

@@ -76,6 +76,7 @@ internal static class StackChanges
             ServiceChanges.StartRemoval(draft, service);
         draft.RemoveStack(name);
         LastingSecrets.Follow(draft, stack);
+        ProjectTraces.Leave(draft, stack);
         draft.Put(name, history: null);
         PreviewChanges.NoteEnd(draft, stack);
         PreviewChanges.ReleaseCertificates(draft, stack);

@@ -205,6 +205,14 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         return _volumesMade[name] = _volumes[name] = made;
     }
 
+    /// <summary>Replaces the record of a volume whose copies stay. The volume keeps its revision.</summary>
+    public void Amend(Volume volume)
+    {
+        _volumes[volume.Name] = volume;
+        if (_volumesMade.ContainsKey(volume.Name))
+            _volumesMade[volume.Name] = volume;
+    }
+
     public void Put(Node node)
     {
         node.Revision = revision;

@@ -137,6 +137,25 @@ public sealed class RiskGateTests : IAsyncLifetime
         Assert.Contains("destroys a database", said);
     }
 
+    [Fact]
+    public async Task A_pasted_file_with_a_changed_name_stops_but_a_second_copy_does_not()
+    {
+        await using var cluster = await StartAsync();
+        Task<ApplyStackResponse> PasteAsync(string name, string stack)
+        {
+            var text = $"name: {name}\nservices: {{db: {{image: '{Image}', volumes: ['rows:/rows']}}}}\n"
+                + "volumes: {rows: }";
+            var project = new ComposeProject { Stack = stack, Compose = text };
+            return cluster.Api.ApplyComposeAsync(project, cancellationToken: Stop).ResponseAsync;
+        }
+        await PasteAsync("blog", "blog");
+        await Wait.UntilAsync(() => cluster.State.Volumes.GetValueOrDefault("blog_rows")?.Copies[0].Filled == true);
+
+        await PasteAsync("blog", "staging");
+
+        Assert.Contains("`orc stack rename blog news`", await RefusalAsync(() => PasteAsync("news", "news")));
+    }
+
     private StackSpec Renamed()
     {
         var database = Specs.Service("db", image: Image).With(db => db.FenceAfterMs = 3_600_000);
