@@ -21,9 +21,10 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
     {
         if (stack.Put is null)
             return [];
+        var moved = new MovedDatabaseChecks(stack, facts).Find();
         if (Known is null)
-            return OfRename().Concat(OfSecondCopy()).Take(1);
-        return stack.Put.Project is null ? [] : [.. OfOtherProject(), .. OfProfiles()];
+            return OfRename().Concat(OfSecondCopy()).Take(1).Concat(moved);
+        return stack.Put.Project is null ? moved : [.. OfOtherProject(), .. OfProfiles(), .. moved];
     }
 
     private IEnumerable<ChangeFinding> OfOtherProject()
