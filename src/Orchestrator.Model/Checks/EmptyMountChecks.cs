@@ -13,7 +13,8 @@ internal sealed class EmptyMountChecks(StackChange stack, ClusterState after)
     private const long MonthMs = 30 * 86_400_000L;
 
     public IEnumerable<ChangeFinding> Find() => stack.IsReturn ? []
-        : stack.Services.SelectMany(each => OfDistant(each).Concat(OfExternal(each)).Concat(OfBackups(each.After)));
+        : stack.Services.SelectMany(each => OfDistant(each).Concat(OfExternal(each)).Concat(OfBackups(each.After)))
+            .Concat(new FoundVolumeChecks(stack, after).Find());
 
     /// <summary>Returns the nodes that have the files of a mount, as far as the constraints of a service allow them.
     /// Services that constraints keep apart mean a directory each.</summary>
@@ -37,6 +38,7 @@ internal sealed class EmptyMountChecks(StackChange stack, ClusterState after)
 
     private IEnumerable<ChangeFinding> OfDistant(ServiceChange service) =>
         from name in NamesOf(service.After).Except(NamesOf(service.Before?.Spec))
+        where DataPaths.IsPath(name)
         let own = VolumeNames.Tying(stack.Name, service.After, 1).Where(volume => volume != name)
             .SelectMany(volume => after.Volumes.GetValueOrDefault(volume)?.Copies ?? [])
             .Where(copy => !copy.LeftBehind && copy.IsOnlyHere()).Select(copy => copy.NodeId).ToList()

@@ -120,14 +120,15 @@ internal sealed class VolumePlaces(ClusterState state)
             .Concat(HeldPaths(service, spec, slot)
                 .Select(held => new Filter(
                     $"must wait, because volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)))
-            .Concat(OfHolders(service, spec, bound, isDemand));
+            .Concat(OfHolders(service, spec, slot, bound, isDemand));
 
     // Files on a node tie a replica only if the replica may run on that node.
     private IEnumerable<Filter> OfHolders(
-        Service service, ServiceSpec spec, List<Bound> bound, Func<DataHolders, bool> isDemand)
+        Service service, ServiceSpec spec, int slot, List<Bound> bound, Func<DataHolders, bool> isDemand)
     {
         HashSet<string>? left = null;
-        foreach (var data in HeldData.Of(state, service.Stack, spec).Where(isDemand))
+        var volumes = NewGroup(service, spec, slot)?.Volumes;
+        foreach (var data in HeldData.Of(state, service.Stack, spec, volumes).Where(isDemand))
         {
             var nodes = data.NodeIds.Where(id => left?.Contains(id) != false
                 && state.Nodes.TryGetValue(id, out var node) && NodeRules.Allows(service, node, state.Cluster)

@@ -18,6 +18,9 @@ public sealed record NodeAnswers(IReadOnlyDictionary<string, ExaminePathsRespons
     public bool Has(Node node, string name) => FindingOf(node, name) != NodePath.PathAbsent
         || ByNodeId.GetValueOrDefault(node.Id)?.Surveys.ContainsKey(name) == true;
 
+    public bool HasEmptyVolume(Node node, string name) =>
+        ByNodeId.GetValueOrDefault(node.Id)?.Surveys.GetValueOrDefault(name)?.IsEmpty == true;
+
     /// <summary>Returns whether all nodes lack a path, and no service has written there.</summary>
     public bool IsNowhere(ClusterState state, string path) => !state.Nodes.IsEmpty
         && state.Nodes.Values.All(node => HasAnswered(node) && FindingOf(node, path) == NodePath.PathAbsent)
