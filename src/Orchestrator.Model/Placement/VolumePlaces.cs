@@ -106,7 +106,7 @@ internal sealed class VolumePlaces(ClusterState state)
         .Select(each => each.Obstacle).FirstOrDefault(obstacle => obstacle is not null);
 
     private IEnumerable<DataObstacle?> DoubtsOfNew(Service service, ServiceSpec spec, int slot) =>
-        from volume in spec.HasStandby() ? Own(service, spec, slot) : []
+        from volume in spec.Mode == ServiceMode.Global ? [] : Own(service, spec, slot)
         where Find(volume) is null && !DataPaths.IsPath(volume)
         select DataRules.WhyNotBegin(state, volume);
 

@@ -51,7 +51,7 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
             + (HasSeveralCopies ? $"--node {Node} --at 0s`" : "--at 0s`"),
         DataObstacleKind.Unconfirmed => $"start {Named}, or continue with these files by {Keep(Node)}",
         DataObstacleKind.Unknown => $"start {Named}, bring a backup by `orc volume restore {Volume} FILE --node NODE`, "
-            + "or begin with an empty volume by removing each lost node",
+            + $"or begin with an empty volume by removing each lost node, as with `orc node rm --force {Others[0]}`",
         DataObstacleKind.Behind => $"{Failover} continues with the newer copy, and {Keep(Node)} with the older files; "
             + $"the failover needs {Named} to be up",
         DataObstacleKind.Foreign or DataObstacleKind.Outdated => $"{Keep(Node)} continues with them"

@@ -36,7 +36,7 @@ public static class DataRules
             && owner.Process != (standby.Comparison?.Process ?? "") ? Obstacle(DataObstacleKind.Uncompared) : null;
     }
 
-    /// <summary>Returns the reason why a volume with a standby may not begin empty, or null if it may.</summary>
+    /// <summary>Returns the reason why a volume may not begin empty, or null if it may.</summary>
     public static DataObstacle? WhyNotBegin(ClusterState state, string volume) => Absent(state) is [_, ..] absent
         ? new DataObstacle(DataObstacleKind.Unknown, volume, "", absent.ConvertAll(node => node.Hostname)) : null;
 
@@ -90,14 +90,13 @@ public static class DataRules
             || WhyNotStart(state, volume, copy) is { NeedsDecision: true } or { Kind: DataObstacleKind.Uncompared });
     }
 
-    // Any node with a pool can have become the standby since the backup, and then the owner.
     private static List<Node> Absent(ClusterState state) => state.Cluster is { RestoreId.Length: > 0 } cluster
-        ? [.. state.Nodes.Values.Where(node => node.RestoreId != cluster.RestoreId && node.Description.KeepsStandbys)]
-        : [];
+        ? [.. state.Nodes.Values.Where(node => node.RestoreId != cluster.RestoreId)] : [];
 
+    // Any node with a pool can have become the standby since the backup, and then the owner.
     private static List<Node> Awaited(ClusterState state, Volume volume, VolumeCopy copy) =>
         copy.RestoreId == state.Cluster?.RestoreId || !copy.Filled || !HasStandby(state, volume, copy)
-            ? [] : Absent(state).FindAll(node => node.Id != copy.NodeId);
+            ? [] : Absent(state).FindAll(node => node.Id != copy.NodeId && node.Description.KeepsStandbys);
 
     // A service that has a new name is no recorded user yet.
     private static bool HasStandby(ClusterState state, Volume volume, VolumeCopy copy) => copy.Standby is not null

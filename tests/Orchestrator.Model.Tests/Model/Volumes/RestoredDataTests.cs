@@ -106,6 +106,32 @@ public sealed class RestoredDataTests
         Assert.Equal("a", cluster.Place());
     }
 
+    [Theory, InlineData("returns"), InlineData("is removed")]
+    public void No_volume_begins_while_a_node_that_may_have_it_is_missing(string end)
+    {
+        var cluster = Start(Specs.Service("web"));
+        var withoutPool = new PutNode { Id = "d", Hostname = "d", Description = Specs.Node(4, 8192) };
+        cluster.Do(new Operation { PutNode = withoutPool });
+        var backup = cluster.State;
+        cluster.Apply(Specs.Service("db").Mount("data").With(db => db.Constraints.Add("node.hostname==d")));
+        var last = cluster.State;
+        cluster.RestoreAlone(backup);
+        foreach (var node in (string[])["a", "b", "c"])
+            cluster.ReturnFrom(last, node);
+        cluster.Apply(Specs.Service("db").Mount("data"));
+        cluster.Settle(600_000);
+        Assert.Equal("", cluster.Place());
+        Assert.Contains("`orc node rm --force d`", cluster.Live("db")[0].Message);
+
+        if (end == "returns")
+            cluster.ReturnFrom(last, "d");
+        else
+            cluster.Do(NodeRemoval.Operations(cluster.State, cluster.State.Nodes["d"], force: true));
+        cluster.Settle(60_000);
+
+        Assert.Matches(end == "returns" ? "d" : "[abc]", cluster.Place());
+    }
+
     [Fact]
     public void A_replica_that_has_run_through_the_restore_waits_for_nobody()
     {
