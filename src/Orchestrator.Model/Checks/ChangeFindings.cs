@@ -35,7 +35,7 @@ public static class ChangeFindings
                 : new DemandPlan(before, after, demand.Stack).ListFindings(),
             .. change.Operations.Select(operation => OfScale(before, operation.ScaleService)).OfType<ChangeFinding>(),
             .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
-            .. UntiedChecks.OfMoves(before, after, facts), .. ReadPathChecks.Of(before, after),
+            .. UntiedChecks.OfMoves(before, after, facts), .. HolderChecks.Of(before, after),
             .. MemberChecks.Of(before, after),
             .. MoveChecks.Of(before, after, facts, stacks.Exists(stack => stack.IsReturn)),
         ];

@@ -24,8 +24,7 @@ public static class OpenQuestions
         select new Operation { NoteQuestions = note };
 
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
-        OfRecords(state, nowMs).Concat(ReadPathChecks.FindOpen(state)).Concat(MemberChecks.FindSharedNodes(state))
-            .Concat(ReplicaChecks.FindSplit(state));
+        OfRecords(state, nowMs).Concat(MemberChecks.FindSharedNodes(state)).Concat(ReplicaChecks.FindSplit(state));
 
     private static IEnumerable<Finding> OfRecords(ClusterState state, long nowMs) =>
         from stack in state.Stacks.Values
@@ -89,7 +88,7 @@ public static class OpenQuestions
         {
             Problem = $"{service.Id} has begun without the files of {MountedData.Describe(name)}",
             Remedy = !isAway ? "compare the name with orc volume ls"
-                : !VolumeNames.Tying(service.Stack, service.Spec, 1).Any() ? ReadPathChecks.Remedy
+                : !VolumeNames.Tying(service.Stack, service.Spec, 1).Any() ? HolderChecks.Remedy
                 : $"move its data to {sources[0].Hostname} with orc volume move",
         };
     }

@@ -100,9 +100,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "earlier-program", RiskKind.EarlierProgram,
         "A rollback starts an earlier image on data that a later one has served.");
 
-    public static readonly FindingKind EmptyMount = Question(
-        "empty-mount", RiskKind.OtherData, "A replica starts away from the files of a mount.");
-
     public static readonly FindingKind UnusedBackup = Question(
         "unused-backup", RiskKind.OtherData,
         "A volume begins empty, although the cluster has a backup of a removed volume of that name.");
@@ -173,6 +170,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind MissingVolume = Risk(
         "missing-volume", RiskKind.OtherData, "No node has an external volume, so it would begin empty.");
+
+    public static readonly FindingKind EmptyMount = Risk(
+        "empty-mount", RiskKind.OtherData,
+        "A replica cannot get the files of a path that it mounts, so it waits or starts without them.");
 
     public static readonly FindingKind OtherProject = Risk(
         "other-project", RiskKind.OtherProject, "Another project in a directory of the same name replaces a stack.");

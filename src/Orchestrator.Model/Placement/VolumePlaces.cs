@@ -58,27 +58,13 @@ internal sealed class VolumePlaces(ClusterState state)
         return found;
     }
 
-    // A path that the replica only reads is a demand for as long as a node with it has room.
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceWith(
         Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Bound> bound)
     {
-        var (service, slot) = (wanted.Service, wanted.Replica.Slot);
-        (IReadOnlyList<Node> Placed, Explanation? Why) Try(Func<DataHolders, bool> isDemand)
-        {
-            List<Filter> filters = [.. Avoided(service, spec, slot, bound, isDemand)];
-            return bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, filters)
-                : PlaceBeside(scheduler, service.Id, spec, bound, filters);
-        }
-        var found = Try(_ => true);
-        return found.Placed.Count == 0 && HeldData.Of(state, service.Stack, spec).Any()
-            && Try(data => IsWorthWaitingFor(service, slot, data)) is { Placed.Count: > 0 } without ? without : found;
+        var filters = Avoided(wanted.Service, spec, wanted.Replica.Slot, bound).ToList();
+        return bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, filters)
+            : PlaceBeside(scheduler, wanted.Service.Id, spec, bound, filters);
     }
-
-    // A node that is away may return with room. Nor does a replica give up files that it has now.
-    private bool IsWorthWaitingFor(Service service, int slot, DataHolders data) => !DataPaths.IsPath(data.Name)
-        || HeldData.NodesOf(state, service, data).Where(node => node.Availability != Availability.Drain)
-            .Any(node => !node.Answers() || node.IsShuttingDown()
-                || state.ReplicasOf(service.Id).Slot(slot).All.Any(r => r.IsLive() && r.NodeId == node.Id));
 
     /// <summary>Returns the filters that accept only nodes with a usable copy of the replica's volumes.</summary>
     public IEnumerable<Filter> FiltersOf(Service service, ServiceSpec spec, int slot, Node? only = null)
@@ -93,7 +79,7 @@ internal sealed class VolumePlaces(ClusterState state)
             if (DoubtOf(new Bound(volume, copies)) is { } doubt)
                 yield return new(doubt.Problem, _ => false);
         }
-        foreach (var filter in Avoided(service, spec, slot, bound, _ => true))
+        foreach (var filter in Avoided(service, spec, slot, bound))
             yield return filter;
     }
 
@@ -112,23 +98,21 @@ internal sealed class VolumePlaces(ClusterState state)
 
     private bool IsReady(VolumeCopy copy) => state.Nodes.GetValueOrDefault(copy.NodeId)?.Status == NodeStatus.NodeReady;
 
-    private IEnumerable<Filter> Avoided(
-        Service service, ServiceSpec spec, int slot, List<Bound> bound, Func<DataHolders, bool> isDemand) =>
+    private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
         Own(service, spec, slot)
             .Where(v => bound.TrueForAll(b => b.Volume != v) && Find(v)?.Copies.Any(c => c.LeftBehind) == true)
             .Select(v => new Filter($"has old files of volume {v}", c => Find(v)?.On(c.Node.Id)?.LeftBehind != true))
             .Concat(HeldPaths(service, spec, slot)
                 .Select(held => new Filter(
                     $"must wait, because volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)))
-            .Concat(OfHolders(service, spec, slot, bound, isDemand));
+            .Concat(OfHolders(service, spec, slot, bound));
 
     // Files on a node tie a replica only if the replica may run on that node.
-    private IEnumerable<Filter> OfHolders(
-        Service service, ServiceSpec spec, int slot, List<Bound> bound, Func<DataHolders, bool> isDemand)
+    private IEnumerable<Filter> OfHolders(Service service, ServiceSpec spec, int slot, List<Bound> bound)
     {
         HashSet<string>? left = null;
         var volumes = NewGroup(service, spec, slot)?.Volumes;
-        foreach (var data in HeldData.Of(state, service.Stack, spec, volumes).Where(isDemand))
+        foreach (var data in HeldData.Of(state, service.Stack, spec, volumes))
         {
             var nodes = data.NodeIds.Where(id => left?.Contains(id) != false
                 && state.Nodes.TryGetValue(id, out var node) && NodeRules.Allows(service, node, state.Cluster)

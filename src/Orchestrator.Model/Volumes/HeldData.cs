@@ -40,13 +40,6 @@ public static class HeldData
         return all.IntersectBy(names, data => data.Name).Where(data => !IsRecorded(state, data.Name));
     }
 
-    /// <summary>Returns the paths that a replica only reads, and that its node lacked at the last apply. A node that
-    /// has them must be allowed, because services that constraints keep apart mean a directory each.</summary>
-    internal static IEnumerable<string> FindLacking(ClusterState state, Service service, string nodeId) =>
-        from data in Of(state, service.Stack, service.Spec)
-        where DataPaths.IsPath(data.Name) && !data.NodeIds.Contains(nodeId) && NodesOf(state, service, data).Any()
-        select data.Name;
-
     /// <summary>Returns the holders on which the service may run.</summary>
     internal static IEnumerable<Node> NodesOf(ClusterState state, Service service, DataHolders data) =>
         data.NodeIds.Select(state.Nodes.GetValueOrDefault).OfType<Node>()

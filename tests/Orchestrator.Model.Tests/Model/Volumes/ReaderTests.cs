@@ -44,16 +44,15 @@ public sealed class ReaderTests
     }
 
     [Theory, InlineData("b", 0), InlineData("c", 1)]
-    public void A_reader_whose_own_data_is_elsewhere_is_a_question_while_it_stays_there(string node, int questions)
+    public void A_reader_whose_own_data_is_elsewhere_stops_a_script(string node, int risks)
     {
         Download("b");
         _cluster.Apply(On(node, Specs.Service("player").Mount("settings")));
 
-        var findings = _cluster.DoAsScript(
+        var findings = _cluster.Find(
             _cluster.Put("shop", Specs.Service("player").Mount("settings").Bind(Media, readOnly: true)));
-        Fake.Settle(60_000);
 
-        Assert.Equal((questions, questions), (findings.Count, _cluster.Questions.Count));
+        Assert.Equal(Enumerable.Repeat(FindingWeight.Risk, risks), findings.Select(finding => finding.Weight));
     }
 
     [Theory, InlineData("c", "c"), InlineData("b c", "b c"), InlineData("a b c", "a b c"), InlineData("", "a b c")]
@@ -64,42 +63,61 @@ public sealed class ReaderTests
         Assert.Equal(nodes.Split(' '), PlayerNodes.Order());
     }
 
-    [Fact]
-    public void A_replica_for_each_node_starts_without_the_path_and_is_a_question()
+    [Theory, InlineData("limit"), InlineData("memory")]
+    public void A_replica_without_room_on_the_holders_stops_a_script_once_and_waits_for_the_files(string lack)
     {
-        var player = Specs.Service("player", 3).Bind(Media, readOnly: true).With(spec => spec.MaxReplicasPerNode = 1);
+        ServiceSpec Player(string image) => Specs.Service("player", 3, image).Bind(Media, readOnly: true)
+            .Reserve(0.1, lack == "memory" ? 5000 : 1).With(spec => spec.MaxReplicasPerNode = lack == "limit" ? 1 : 0);
 
-        var findings = _cluster.DoAsScript(Ask(player, Media, "b c"));
+        AssertIsRisk(_cluster.DoAsScript(Ask(Player("app"), Media, "b c")));
+        Assert.Equal(["", "b", "c"], PlayerNodes.Order());
+        Assert.Empty(_cluster.Find(Ask(Player("app:2"), Media, "b c")));
 
+        _cluster.Do(Ask(Player("app"), Media, "a b c"));
         Assert.Equal(["a", "b", "c"], PlayerNodes.Order());
-        Assert.Equal(("empty-mount", 1), (findings.Single().Kind.Name, _cluster.Questions.Count));
-        Assert.Empty(_cluster.Find(Ask(player, Media, "b c")));
     }
 
-    [Fact]
-    public void A_lack_of_memory_on_the_holder_leaves_a_question_until_the_files_are_copied()
+    [Theory, InlineData("c", true), InlineData("b c", false)]
+    public void The_drain_of_the_last_holder_stops_a_script_and_starts_nothing_empty(string holders, bool isLast)
     {
-        var player = Specs.Service("player", 2).Bind(Media, readOnly: true).Reserve(0.1, 5000);
-
-        _cluster.Do(Ask(player, Media, "c"));
-        Assert.Equal((2, true), (Fake.Running("shop/player"), PlayerNodes.Contains("c")));
-        Assert.Contains(Media, Assert.Single(_cluster.Questions).Problem);
-
-        _cluster.Do(Ask(player, Media, "a b c"));
-        Assert.Empty(_cluster.Questions);
-    }
-
-    [Fact]
-    public void The_drain_of_the_last_holder_is_a_question_and_strands_nothing()
-    {
-        _cluster.Do(Ask(Specs.Service("player").Bind(Media, readOnly: true), Media, "c"));
-        var drain = new UpdateNode { NodeId = "c", Availability = Availability.Drain };
+        _cluster.Do(Ask(Specs.Service("player").Bind(Media, readOnly: true), Media, holders));
+        var drain = new UpdateNode { NodeId = PlayerNodes.Single(), Availability = Availability.Drain };
 
         var findings = _cluster.DoAsScript(new Operation { UpdateNode = drain });
-        Fake.Settle(6000);
+        Fake.Settle(60_000);
 
-        Assert.Equal("empty-mount", findings.Single().Kind.Name);
-        Assert.Equal((1, false), (Fake.Running("shop/player"), PlayerNodes.Contains("c")));
+        Assert.Equal(isLast, findings.Any(finding => finding.Weight == FindingWeight.Risk));
+        Assert.DoesNotContain("a", PlayerNodes);
+        Assert.Equal(isLast, !PlayerNodes.Any(node => node.Length > 0 && node != drain.NodeId));
+    }
+
+    [Fact]
+    public void A_scale_beyond_the_holders_stops_a_script()
+    {
+        var player = Specs.Service("player").Bind(Media, readOnly: true).With(spec => spec.MaxReplicasPerNode = 1);
+        _cluster.Do(Ask(player, Media, "b c"));
+
+        Assert.Empty(_cluster.Find(Specs.Scale("shop/player", 2)));
+        AssertIsRisk(_cluster.Find(Specs.Scale("shop/player", 3)));
+    }
+
+    [Fact]
+    public void A_constraint_that_excludes_all_holders_stops_a_script()
+    {
+        _cluster.Do(Ask(Specs.Service("player").Bind(Media, readOnly: true), Media, "c"));
+
+        AssertIsRisk(_cluster.Find(Ask(On("a", Specs.Service("player").Bind(Media, readOnly: true)), Media, "c")));
+    }
+
+    [Fact]
+    public void An_update_stops_a_script_if_a_replica_that_runs_without_the_files_would_get_no_successor()
+    {
+        ServiceSpec Player(string image) =>
+            Specs.Service("player", 3, image).Bind(Media, readOnly: true).With(spec => spec.MaxReplicasPerNode = 1);
+        _cluster.Do(Ask(Player("app"), Media, ""));
+
+        Assert.Empty(_cluster.Do(Ask(Player("app"), Media, "b c")));
+        AssertIsRisk(_cluster.Find(Ask(Player("app:2"), Media, "b c")));
     }
 
     [Fact]
@@ -127,6 +145,9 @@ public sealed class ReaderTests
         Assert.Equal(Enumerable.Repeat(FindingWeight.Risk, risks), findings.Select(finding => finding.Weight));
         Assert.StartsWith(holder, PlayerNodes.Single());
     }
+
+    private static void AssertIsRisk(IReadOnlyList<ChangeFinding> findings) =>
+        Assert.Equal(("empty-mount", FindingWeight.Risk), (findings.Single().Kind.Name, findings[0].Weight));
 
     private static bool IsMedia(KeyValuePair<string, string> found) => found.Key == Media;
 
