@@ -182,6 +182,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "moved-name", RiskKind.OtherData,
         "`orc migrate` changes the value of a placeholder in a service with data, which may then miss its files.");
 
+    public static readonly FindingKind LeftBehind = Risk(
+        "left-behind", RiskKind.OtherData, "`orc migrate` leaves data that a container has outside of its volumes.");
+
     public static readonly FindingKind ProtectedVolume = Risk(
         "protected-volume", RiskKind.DeletedFiles,
         "`orc compose down -v` or `rm -v` removes a volume that has backups or a standby.");

@@ -61,6 +61,21 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
         return stat["size"].Number > FileLimits.BytesMost ? new HostPath(HostPathKind.File) : ReadFile(archive);
     }
 
+    /// <summary>Returns whether a container has a regular file with some content at a path.</summary>
+    public bool HasContent(string container, string path)
+    {
+        try
+        {
+            var stat = Stat($"/containers/{container}/archive?path={Uri.EscapeDataString(path)}");
+            return (stat["mode"].Number & (DirectoryBit | SpecialBits)) == 0 && stat["size"].Number > 0;
+        }
+        catch (RefusedException e) when (e.ExitCode != ExitCode.Unreachable)
+        {
+            // The program may have renamed the file meanwhile, so its content may still exist.
+            return true;
+        }
+    }
+
     /// <summary>Returns the paths in which a container differs from its image, or null if Docker cannot tell.</summary>
     public IReadOnlyList<ChangedPath>? ListChanges(string container)
     {

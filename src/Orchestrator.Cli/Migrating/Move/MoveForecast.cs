@@ -46,7 +46,7 @@ internal sealed class MoveForecast(Session session, DockerFleet fleet, DockerSur
         {
             IsOfSwarm = rules.FindInDocker(stack) is not { IsSwarm: false },
         };
-        Findings.AddRange(findings.Find());
+        Findings.AddRange(findings.Find().Concat(new LeftData(fleet, stack).Find(rules.FindInDocker(stack))));
         var brought = stack.Spec.Services.Where(each => stack.Plan.Images.Any(i => i.Name == each.Container.Image));
         var request = new PlanStackRequest
         {

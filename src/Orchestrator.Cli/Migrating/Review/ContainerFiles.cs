@@ -52,8 +52,7 @@ internal static class ContainerFiles
         var lines = new List<string>();
         foreach (var workload in draft.Stack.Workloads.Where(draft.Stack.Moves))
         {
-            var carried = FilesOf(spec, workload).Select(file => file.Target).ToList();
-            var paths = workload.Present.SelectMany(container => FindLeft(draft, container, carried)).Distinct()
+            var paths = workload.Present.SelectMany(container => ListLeft(draft, spec, workload, container)).Distinct()
                 .OrderBy(RankOf).ThenBy(path => path, StringComparer.Ordinal).ToList();
             lines.AddRange(paths.Select(path => $"{workload.Name}: {Text.OneLine(path)}\n"));
             if (paths.Count > 0)
@@ -65,18 +64,25 @@ internal static class ContainerFiles
             draft.Files.TryAdd(ListFile, StackFile.Of(string.Concat(lines)));
     }
 
-    private static IEnumerable<string> FindLeft(StackDraft draft, DockerContainer container, List<string> carried)
+    /// <summary>Returns the changes of a container that neither a mount nor a secret takes along.</summary>
+    public static IEnumerable<ChangedPath> FindLeft(
+        StackSpec? spec, Workload workload, DockerContainer container, IReadOnlyList<ChangedPath> changes)
     {
-        if (draft.Facts.ListChanges(container) is not { } changes)
-        {
-            draft.Notes.Add($"Docker cannot list the files that {container.Name} has changed; they stay behind");
-            return [];
-        }
         var mounted = container.Json["Mounts"].Items.Select(mount => mount["Destination"].Text)
-            .Concat(container.Host["Tmpfs"].Names).Concat(carried).Concat(MountPoints).Select(DataPaths.Normalize)
+            .Concat(container.Host["Tmpfs"].Names).Concat(FilesOf(spec, workload).Select(file => file.Target))
+            .Concat(MountPoints).Select(DataPaths.Normalize)
             .SelectMany(path => new[] { path, path.Replace("/var/run/", "/run/", StringComparison.Ordinal) });
-        return changes.Select(each => each.Path).Except(changes.Select(each => LinuxPaths.ParentOf(each.Path)))
-            .Except(mounted);
+        var others = changes.Select(each => LinuxPaths.ParentOf(each.Path)).Concat(mounted);
+        return changes.ExceptBy(others, each => each.Path);
+    }
+
+    private static IEnumerable<string> ListLeft(
+        StackDraft draft, StackSpec? spec, Workload workload, DockerContainer container)
+    {
+        if (draft.Facts.ListChanges(container) is { } changes)
+            return FindLeft(spec, workload, container, changes).Select(each => each.Path);
+        draft.Notes.Add($"Docker cannot list the files that {container.Name} has changed; they stay behind");
+        return [];
     }
 
     // The note has room for few files, and most of those that programs write are temporary.

@@ -23,6 +23,9 @@ internal sealed class FakeDocker : HttpMessageHandler, IHostLink
 
     public JsonNode Container { get; }
 
+    /// <summary>The files that the container has written outside of its mounts, with their sizes.</summary>
+    public Dictionary<string, int> Written { get; } = [];
+
     public bool IsRunning => (bool)Container["State"]!["Running"]!;
 
     public string Policy => (string)Container["HostConfig"]!["RestartPolicy"]!["Name"]!;
@@ -48,8 +51,9 @@ internal sealed class FakeDocker : HttpMessageHandler, IHostLink
             return Task.FromResult(_faults.Change($"POST {path}", fault, () => Post(path, body)));
         _faults.Pass($"{request.Method} {path}", fault);
         var response = new HttpResponseMessage { Content = new StringContent(Get(path)) };
-        var directory = Encoding.UTF8.GetBytes($$"""{"mode":{{1L << 31}}}""");
-        response.Headers.Add("X-Docker-Container-Path-Stat", Convert.ToBase64String(directory));
+        var stat = Written.TryGetValue(Uri.UnescapeDataString(request.RequestUri.Query.Split('=')[^1]), out var size)
+            ? $$"""{"mode":420,"size":{{size}}}""" : $$"""{"mode":{{1L << 31}}}""";
+        response.Headers.Add("X-Docker-Container-Path-Stat", Convert.ToBase64String(Encoding.UTF8.GetBytes(stat)));
         return Task.FromResult(response);
     }
 
@@ -68,6 +72,8 @@ internal sealed class FakeDocker : HttpMessageHandler, IHostLink
         ["containers", "json"] => $"[{Container}]",
         ["containers", _, "json"] => $"{Container}",
         ["containers", _, "archive"] => IsRunning ? "early rows" : "all rows",
+        ["containers", _, "changes"] =>
+            $"[{string.Join(',', Written.Keys.Select(file => $$"""{"Path":"{{file}}","Kind":1}"""))}]",
         ["images", _, "json"] => $"{_scene.UsedImage}",
         ["volumes"] => """{"Volumes":[{"Name":"data","Driver":"local","Mountpoint":"/docker/data"}]}""",
         ["networks"] => """[{"Name":"back","Id":"n1","Labels":{"com.docker.compose.project":"other"}}]""",

@@ -114,6 +114,38 @@ public sealed class MoveStepTests : IAsyncLifetime
         await SucceedAsync("--move", "--accept", "moved-name");
     }
 
+    [Theory]
+    [InlineData("/opt/app.db"), InlineData("/var/www/html/uploads/a.png"), InlineData("/etc/pihole/gravity.db")]
+    [InlineData("/usr/src/app/orders.json"), InlineData("/etc/letsencrypt/archive/shop/privkey1.pem")]
+    public async Task Data_outside_of_volumes_stops_the_move_even_if_it_is_newer_than_the_first_step(string file)
+    {
+        await SucceedAsync();
+        _docker.Written[file] = 100;
+
+        var (review, move) = (await MigrateAsync(), await MigrateAsync("--move"));
+
+        Assert.All([review.Said, move.Said], said => Assert.Matches($@"(?s){file}.*\(risk: left-behind\)", said));
+        Assert.Equal((ExitCode.Failed, true), (move.Code, _docker.IsRunning));
+        await SucceedAsync("--move", "--accept", "left-behind");
+    }
+
+    [Fact]
+    public async Task Files_that_programs_make_anew_stop_no_move()
+    {
+        string[] files =
+        [
+            "/run/nginx.pid", "/tmp/sess_1", "/var/log/app", "/var/cache/man/index.db", "/app/server.pid",
+            "/app/out.log.1", "/app/logs/today", "/app/__pycache__/a.pyc", "/root/.cache/pip/a", "/root/.ash_history",
+            "/etc/nginx/conf.d/default.conf", "/var/lib/apt/lists/main",
+        ];
+        foreach (var file in files)
+            _docker.Written[file] = 100;
+        _docker.Written["/app/ready"] = 0;
+        await SucceedAsync();
+
+        await SucceedAsync("--move");
+    }
+
     [Fact]
     public async Task A_change_since_the_first_step_is_named_before_the_stop()
     {
