@@ -14,7 +14,7 @@ internal sealed class EmptyMountChecks(StackChange stack, ClusterState after)
 
     public IEnumerable<ChangeFinding> Find() => stack.IsReturn ? []
         : stack.Services.SelectMany(each => OfDistant(each).Concat(OfExternal(each)).Concat(OfBackups(each.After)))
-            .Concat(new FoundVolumeChecks(stack, after).Find());
+            .Concat(new FoundVolumeChecks(stack, after).Find()).Concat(new CopyChecks(stack, after).Find());
 
     /// <summary>Returns the nodes that have the files of a mount, as far as the constraints of a service allow them.
     /// Services that constraints keep apart mean a directory each.</summary>

@@ -54,7 +54,16 @@ public sealed class Sending(
     private bool IsLeftToNodes => IsOnAllNodes && Current is null && !(IsChosen && IsMountedOnDisk);
 
     public SendingDecision Decide() => IsLeftToNodes ? With(null)
+        : FindWriter() is { } writer ? With(null, $"{offer.Path} shows what stack {writer.Stack} writes there; {Copy}")
         : IsDirectory ? DecideDirectory() : DecideVersion();
+
+    // A copy would hide these writes. The nodes are not asked about a path that the caller may not read there.
+    private Service? FindWriter() =>
+        offer.Delivery == Delivery.ReadOnlyDirectory && _findings.Exists(finding => finding != NodePath.PathAbsent)
+            ? state.Services.Values.FirstOrDefault(other => other.Stack != stack
+                && other is { Removing: false, Run: null, Spec.Mode: not ServiceMode.Global }
+                && DataPaths.Written(other.Stack, other.Spec, 1).Contains(offer.Path))
+            : null;
 
     private SendingDecision DecideVersion()
     {
