@@ -45,6 +45,8 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
             throw Refusals.Precondition(
                 $"volume {name} needs no failover, because {group.OwnerName} is up; `orc volume "
                 + $"move {name} {group.Standby?.Hostname ?? "NODE"} --stop` loses nothing");
+        if (LeaseRecalls.FindUnknownLease(group) is { } lease)
+            throw Refusals.Precondition($"volume {name}: {lease}");
         if (!group.IsOwnerReady && group.Users.FirstOrDefault() is { } user)
             throw Refusals.Precondition($"volume {name}: {StableIdentity.NameOf(user)} may still write to it on "
                 + $"{group.OwnerName}; " + (LeaseExtensions.SilentExtender(group.State, user) is { } silent

@@ -20,6 +20,14 @@ public static class LeaseRecalls
         && owner.Unclaimed.Any(held => held.Spec.HasStandby()) && group.Record.Extenders.Count > 0
         && !LeaseExtensions.IsRecalled(group.Record, owner);
 
+    /// <summary>Returns why no recall can prove that the owner has stopped writing, or null if one can. Since the
+    /// backup, the owner may have got a standby that the restored state does not even know as a node.</summary>
+    public static string? FindUnknownLease(StandbyGroup group) =>
+        group.Owner is { Status: not NodeStatus.NodeReady } owner && !HasReturned(group)
+            ? $"{owner.Hostname} has not returned to the restored cluster, and a later standby may keep it writing; "
+                + $"start it, or switch it off and run `orc node rm --force {owner.Hostname}`"
+            : null;
+
     /// <summary>Drops former standbys from the list, once the owner has shown that it knows the present one. They stay
     /// until that one has a copy, because only they could show that the owner has returned with an older disk.
     /// </summary>
@@ -65,12 +73,14 @@ public static class LeaseRecalls
     {
         if (copy.Standby is not { Extenders: [_, ..] listed })
             return [];
-        var hasReturned = group.Owner?.RestoreId == (group.State.Cluster?.RestoreId ?? "");
-        return hasReturned ? listed : listed.Union(
+        return HasReturned(group) ? listed : listed.Union(
             from node in @group.State.Nodes.Values
             where node.Status == NodeStatus.NodeReady
             select node.Id);
     }
+
+    private static bool HasReturned(StandbyGroup group) =>
+        group.Owner?.RestoreId == (group.State.Cluster?.RestoreId ?? "");
 
     // Returns the time of the node's last extension, or null if it has not answered.
     private static long? AnswerOf(StandbyFacts facts, string nodeId, LeaseRecall recall) =>

@@ -38,6 +38,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
 
     // The standby of an owner that is behind has the best files, but nobody knows how many writes they lack.
     private static string? AwaitsOwner(StandbyGroup group) => group.Doubt?.Problem
+        ?? LeaseRecalls.FindUnknownLease(group)
         ?? (group.Owner?.PlannedStop is null or PlannedStop.StopNone ? null
             : "its agent was stopped in order, and the last writes are only there");
 

@@ -1,6 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
@@ -16,7 +17,7 @@ internal sealed class RemoveLostNode(string nodeId) : UserAction
             .Where(replica => replica.IsLive() && cluster.Machine(replica.NodeId)?.IsLostForGood == true
                 && (LeaseExtensions.SilentExtender(cluster.Log.Newest, replica) is not null
                     || HoldsRemoval(cluster.Log.Newest, replica)))
-            .Select(replica => replica.NodeId).Distinct().Order(StringComparer.Ordinal)
+            .Select(replica => replica.NodeId).Union(FindUnreturnedOwners(cluster)).Order(StringComparer.Ordinal)
             .Select(id => new RemoveLostNode(id));
 
     /// <summary>Follows the advice for each drain that waits for a former standby, which may have newer files.
@@ -40,6 +41,11 @@ internal sealed class RemoveLostNode(string nodeId) : UserAction
     public override Operation? ToOperation(ClusterState state) => Operations(state) is [.., var last] ? last : null;
 
     public override bool IsDone(ClusterState state) => !state.Nodes.ContainsKey(nodeId);
+
+    // A restored cluster refuses their failover, and names this command.
+    private static IEnumerable<string> FindUnreturnedOwners(SimulatedCluster cluster) =>
+        StandbyGroups.Of(cluster.Log.Newest).Where(each => LeaseRecalls.FindUnknownLease(each) is not null)
+            .Select(each => each.OwnerId).Where(id => cluster.Machine(id)?.IsLostForGood == true);
 
     private static bool HoldsRemoval(ClusterState state, Replica replica) =>
         replica.Spec.IsDefault(DefaultKeys.Fence) && state.Services[replica.ServiceId].Removing;

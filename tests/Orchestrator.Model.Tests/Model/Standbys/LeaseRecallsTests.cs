@@ -1,3 +1,5 @@
+using Grpc.Core;
+using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Specs;
@@ -132,6 +134,28 @@ public sealed class LeaseRecallsTests
             story.Pass(0);
             Assert.Equal(extends, story.OrdersOf("b").Followed[0].ExtendsLease);
         }
+    }
+
+    [Fact]
+    public void Restored_servers_promote_no_standby_until_a_user_says_that_the_missing_owner_is_off()
+    {
+        var backup = Cluster.State;
+        Cluster.RestoreAlone(backup);
+        foreach (var node in (string[])["b", "c", "d"])
+            Cluster.ReturnFrom(backup, node);
+        _story.Lose("a");
+        foreach (var node in (string[])["c", "d", "b"])
+        {
+            _story.Reports.TryAdd(node, new StandbyReport());
+            Answer(node);
+        }
+
+        Assert.Equal(["a"], Cluster.Holders());
+        var refusal = Assert.Throws<RpcException>(() => VolumeFailover.FindCopy(_story.Group, _story.Facts));
+        Assert.Contains("`orc node rm --force a`", refusal.Status.Detail);
+        Cluster.Do(NodeRemoval.Operations(Cluster.State, Cluster.State.Nodes["a"], force: true));
+        Cluster.Settle();
+        Assert.Equal("b", VolumeFailover.FindCopy(_story.Group, _story.Facts).Item1.Id);
     }
 
     private void Answer(string node, Action<LeaseRecall>? change = null)
