@@ -19,15 +19,19 @@ internal sealed record DataUse(Service Service, int Slot, Volume Volume, VolumeC
           where copy is { Filled: true, LeftBehind: false, Standby: null, CopiedTo: "" } && copy.IsOnlyHere()
           select new DataUse(service, slot, volume, copy);
 
+    /// <summary>Returns whether two uses on one node must stay together.</summary>
     public bool IsConnectedTo(DataUse other) => (Service.Id, Slot) == (other.Service.Id, other.Slot)
-        || Volume.Name == other.Volume.Name
-        || (DataPaths.IsPath(Volume.Name) && DataPaths.Overlap(Volume.Name, other.Volume.Name));
+        || Volume.Name == other.Volume.Name || Needs(other) || other.Needs(this);
 
     /// <summary>Returns whether the slot cannot stay on the node of its files.</summary>
     public bool MustLeave(ClusterState state, Node node) => node.MovesVolumes
         || (!NodeRules.Allows(Service, node, state.Cluster)
             && state.Nodes.Values.Any(other => NodeRules.Allows(Service, other, state.Cluster)))
         || HasOutgrown(state, node);
+
+    private bool Needs(DataUse other) =>
+        (Service.Stack == other.Service.Stack && Service.Spec.Affinity.Contains(other.Service.Name))
+        || DataPaths.Used(Service.Stack, Service.Spec, Slot).Any(path => DataPaths.Overlap(path, other.Volume.Name));
 
     // A new slot or a renamed service has no record yet. Services that constraints keep apart mean a directory each.
     private static VolumeCopy? FindOnlyCopy(ClusterState state, Service service, Volume volume) =>

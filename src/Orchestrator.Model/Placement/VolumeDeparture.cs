@@ -107,7 +107,8 @@ public sealed class VolumeDeparture
         return
         [
             .. _state.Nodes.Values.Where(node => node.Id != From.Id && HasNoOtherFiles(node) && HasRestOfData(node))
-                .OrderBy(node => placing.RankOf(ranking.CandidateOf(node))).Where(Fits).Take(MaxTargets),
+                .Where(HasReadPaths).OrderBy(node => placing.RankOf(ranking.CandidateOf(node)))
+                .Where(Fits).Take(MaxTargets),
         ];
     }
 
@@ -120,6 +121,10 @@ public sealed class VolumeDeparture
             .Select(name => _state.Volumes.GetValueOrDefault(name)?.Of(each.Service.Id, each.Slot))
             .All(copy => copy is not { Filled: true } || !copy.IsOnlyHere() || copy.NodeId == From.Id
                 || copy.NodeId == node.Id));
+
+    // A path that is only read does not move, and would be empty on a node without it.
+    private bool HasReadPaths(Node node) => Services.SelectMany(each => HeldData.Of(_state, each.Stack, each.Spec))
+        .All(data => !data.NodeIds.Contains(From.Id) || data.NodeIds.Contains(node.Id));
 
     // The replicas arrive together, so each one's neighbours still run on the old node.
     private bool Fits(Node node)

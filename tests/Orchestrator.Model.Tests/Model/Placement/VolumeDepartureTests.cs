@@ -51,6 +51,29 @@ public sealed class VolumeDepartureTests
         Assert.Equal(["shop_log > c"], Plan());
     }
 
+    [Fact]
+    public void A_reader_and_a_neighbour_with_volumes_of_their_own_leave_with_the_writer()
+    {
+        _shop.Apply(
+            Specs.Service("db").Bind("/srv/db"), Specs.Service("web").Mount("cache").Bind("/srv/db/a", readOnly: true),
+            Specs.Service("tool").Mount("notes").With(tool => tool.Affinity.Add("db")));
+        _shop.Cluster.AddNode("b");
+
+        Assert.Equal(["/srv/db shop_cache shop_notes > b"], Plan());
+    }
+
+    [Fact]
+    public void The_node_has_the_paths_that_the_service_only_reads()
+    {
+        var put = _shop.Put("shop", Specs.Service("db").Mount("data").Bind("/srv/media", readOnly: true));
+        put.PutStack.Holders = new() { Data = { new DataHolders { Name = "/srv/media", NodeIds = { "a", "c" } } } };
+        _shop.Do(put);
+        _shop.Cluster.AddNode("b");
+        _shop.Cluster.AddNode("c");
+
+        Assert.Equal(["shop_data > c"], Plan());
+    }
+
     private IEnumerable<string> Plan()
     {
         _shop.Cluster.Drain("a", movesVolumes: true);
