@@ -64,7 +64,8 @@ goes_on "its start"
 
 write < <(file 'node.hostname==agent2')
 as_before orc compose up -d
-[[ $said = *"moves volume shop_data ("*"iB) from agent1 to agent2"* ]] || wrong "the size is not named: $(one_line <<<"$said")"
+[[ $said = *"moves volume shop_data ("*"iB) from agent1 to agent2"* ]] ||
+  wrong "the size is not named: $(one_line <<<"$said")"
 [ "$(runs_on db.1)" = agent2 ] || wrong "the command has ended before the database runs on agent2"
 goes_on "the constraint"
 apply < <(file '')

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Model.Placement;
 
 namespace Orchestrator.Model;
 
@@ -75,11 +74,10 @@ internal sealed record Explanation
     public static Explanation WaitsForStandby(Node standby) => new(
         ReplicaReason.WaitsToMove, $"waits to move: {standby.Hostname} must be ready for its volumes (orc volume ls)");
 
-    public static Explanation DataMoves(VolumeDeparture departure) => new Explanation(
-        ReplicaReason.DataMoves, $"waits for the move of {departure.Describe()} from {departure.From.Hostname}");
+    public static Explanation DataMoves(string volumes, Node from) =>
+        new Explanation(ReplicaReason.DataMoves, $"waits for the move of {volumes} from {from.Hostname}");
 
-    public static Explanation DataStays(VolumeDeparture departure, string reason) =>
-        new Explanation(ReplicaReason.DataStays, departure.DescribeStay(reason));
+    public static Explanation DataStays(string reason) => new Explanation(ReplicaReason.DataStays, reason);
 
     public static Explanation WaitsToMove(Service service, int atOnce) =>
         new(ReplicaReason.WaitsToMove, Text(

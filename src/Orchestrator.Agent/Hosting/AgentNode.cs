@@ -265,8 +265,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private async Task ServeAsync(
         NodeMembership membership, ServerChannel servers, UsageMeter meter, ContainerEngine engine, ReplicaTable replicas, ImagePulls pulls, DataPlane dataPlane,
-        ImageReports images, ObservedReports reports, NodeLease lease, ReplicaSurroundings around, RegistryNode registry,
-        MachineUseCases machine, ILogger logger, CancellationToken cancellationToken)
+        ImageReports images, ObservedReports reports, NodeLease lease, ReplicaSurroundings around,
+        RegistryNode registry, MachineUseCases machine, ILogger logger, CancellationToken cancellationToken)
     {
         _surroundings.Bridges = dataPlane.Bridges;
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas);

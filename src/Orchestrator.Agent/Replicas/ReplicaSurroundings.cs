@@ -16,7 +16,6 @@ using Orchestrator.Local;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Runtime;
 using Digest = Orchestrator.Oci.Digest;

@@ -72,7 +72,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
                     .Select(g => new ProgressLine(g.Key, Outcome.Waiting, Describe([.. g]))),
                 .. _images.Distinct().Select(Text.OneLine)
                     .Select(image => new ProgressLine($"image {image}", Outcome.Waiting, "is copied to another node")),
-                .. _volumes.Select(name => new ProgressLine($"volume {name}", Outcome.Waiting, "moves to another node")),
+                .. _volumes.Select(name => new ProgressLine($"volume {name}", Outcome.Waiting, "is being moved")),
             ]);
             await Task.Delay(s_pause, cancellation);
         }

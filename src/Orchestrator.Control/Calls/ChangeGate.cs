@@ -18,6 +18,9 @@ internal sealed class ChangeGate(ReplicatedStore store)
     // Two new stacks could both take the same path, because neither is in the state when the other one is examined.
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
 
+    public delegate Task<Func<string, string, VolumeRoom?>> RoomQuestion(
+        IEnumerable<(string Volume, string NodeId)> asked, CancellationToken stop);
+
     /// <summary>Asks a node about some of its volumes. The result is empty if it does not answer.</summary>
     public Func<Node, ExaminePathsRequest, CancellationToken, Task<IDictionary<string, DataSurvey>>>? AskNode
     {
@@ -26,9 +29,7 @@ internal sealed class ChangeGate(ReplicatedStore store)
     }
 
     /// <summary>Asks nodes about the volumes that are to move.</summary>
-    public Func<IEnumerable<(string Volume, string NodeId)>, CancellationToken, Task<Func<string, string, VolumeRoom?>>>?
-        AskRooms
-    { get; set; }
+    public RoomQuestion? AskRooms { get; set; }
 
     /// <summary>Returns the findings of a change that is only planned.</summary>
     /// <exception cref="Grpc.Core.RpcException">The change has a finding that is a refusal.</exception>

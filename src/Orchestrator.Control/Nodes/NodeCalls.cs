@@ -86,7 +86,10 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
     {
         if (request is not { Availability: Availability.Drain, IsForeseen: false, DrainDeadlineMs: >= 0 })
             return [];
-        var drain = new ForecastDrainRequest { Nodes = { node.Id, request.DrainedToo }, LeavesVolumes = request.LeavesVolumes };
+        var drain = new ForecastDrainRequest
+        {
+            Nodes = { node.Id, request.DrainedToo }, LeavesVolumes = request.LeavesVolumes,
+        };
         if (request.HasDrainDeadlineMs)
             drain.DeadlineMs = request.DrainDeadlineMs;
         return (await new ForecastCalls(store, proposals, leader).DrainAsync(drain, cancellation)).Stops;

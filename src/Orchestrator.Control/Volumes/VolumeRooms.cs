@@ -14,7 +14,7 @@ internal sealed class VolumeRooms(LeaderWork work)
     private const int AtOnce = 16;
 
     // Millions of files take longer, and the transfer checks the room in any case.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     private readonly VolumeStreams _streams = new VolumeStreams(work.Streams);
 
@@ -22,7 +22,7 @@ internal sealed class VolumeRooms(LeaderWork work)
     public async Task<Func<string, string, VolumeRoom?>> AskAsync(
         IEnumerable<(string Volume, string NodeId)> questions, CancellationToken cancellation)
     {
-        using var limit = new TimeLimit(Patience, cancellation);
+        using var limit = new TimeLimit(AnswerTimeout, cancellation);
         var answers = new ConcurrentDictionary<(string Volume, string NodeId), VolumeRoom?>();
         await Parallel.ForEachAsync(
             questions, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation },

@@ -32,10 +32,6 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
                 Save(known is null ? new(path, inode, Now) : known with { Inode = inode });
     }
 
-    /// <summary>Returns when a container first got the directory. It is null if a move or a restore has filled it.
-    /// </summary>
-    public long? FindFirstMountMs(string path) => Find(path) is { Arrival: null } known ? known.CreatedAtUnixMs : null;
-
     /// <summary>Returns whether a path is empty, and no container has got it since the machine started.</summary>
     public bool IsEmptySinceBoot(string path) =>
         (Directory.Exists(path) ? !Directory.EnumerateFileSystemEntries(path).Any() : !Path.Exists(path))

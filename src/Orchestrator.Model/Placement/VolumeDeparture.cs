@@ -74,6 +74,9 @@ public sealed class VolumeDeparture
             : (null, bytes, WhyNot(Targets[0]));
     }
 
+    internal Explanation Explain() => (Obstacle ?? Failure) is { } reason
+        ? Explanation.DataStays(DescribeStay(reason)) : Explanation.DataMoves(Describe(), From);
+
     /// <summary>Returns the change that would end the move, for those who try it without any files.</summary>
     internal List<Operation> Imagine(Node to) =>
     [

@@ -1,6 +1,4 @@
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Placement;
 
@@ -54,21 +52,26 @@ public static class VolumeDepartures
     public static Replica? FindArriving(
         ClusterState state, IEnumerable<Service> services, IReadOnlyList<VolumeDeparture> all)
     {
-        var ids = services.Select(service => service.Id).ToHashSet();
-        var members = MemberGroup.In(state)
-            .Select(system => system.Members.Services.Select(spec => ServiceIds.Of(system.Stack, spec.Name)).ToList())
-            .Where(ids.Overlaps).SelectMany(each => each).Union(ids).ToHashSet();
         var leaving = all.SelectMany(each => each.Slots).Select(each => (each.Service.Id, each.Slot)).ToHashSet();
-        return (from stack in services.Select(service => service.Stack).Distinct()
-                from service in StackChange.ServicesOf(state, stack)
+        return (from stack in services.GroupBy(service => service.Stack, service => service.Name)
+                let present = state.Services.Values.Where(each => each.Stack == stack.Key && each.Run is null).ToList()
+                let members = FindFellows(present, [.. stack])
+                from service in present
                 where service.Spec.Job is null
                 from use in DataUse.Of(state, service)
                 where use.Copy.Arrival.Length > 0 && !leaving.Contains((service.Id, use.Slot))
                     && state.Nodes.GetValueOrDefault(use.Copy.NodeId).Answers()
                 from replica in state.ReplicasOf(service.Id).Slot(use.Slot).All.TakeLast(1)
-                where replica.IsLive() && !replica.IsServing() && (members.Contains(service.Id) || IsStarting(replica))
+                where replica.IsLive() && !replica.IsServing()
+                    && (members.Contains(service.Name) || IsStarting(replica))
                 select replica).FirstOrDefault();
     }
+
+    private static HashSet<string> FindFellows(List<Service> stack, HashSet<string> names) =>
+    [
+        .. Members.In(stack.Select(service => service.Spec)).Select(system => system.Services.Select(spec => spec.Name))
+            .Where(names.Overlaps).SelectMany(fellows => fellows).Concat(names),
+    ];
 
     private static bool IsStarting(Replica replica) => replica.FailuresInRow == 0 && (replica.IsPlaced()
         ? replica.State() < ReplicaState.Running || replica.Observed.Health == Health.Starting

@@ -222,9 +222,10 @@ internal sealed class VolumePlaces(ClusterState state)
         Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Filter> avoided)
     {
         var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
-        if (spec is { Replicas: > 1, Reservations: { } each } && CommonVolumes.Of(state, wanted.Service.Stack, spec).Any())
+        if (spec is { Replicas: > 1 and var replicas, Reservations: { } each }
+            && CommonVolumes.Of(state, wanted.Service.Stack, spec).Any())
             wishes.Insert(0, new("too small for all replicas", c =>
-                c.FreeNanoCpus >= each.NanoCpus * spec.Replicas && c.FreeMemoryBytes >= each.MemoryBytes * spec.Replicas));
+                c.FreeNanoCpus >= each.NanoCpus * replicas && c.FreeMemoryBytes >= each.MemoryBytes * replicas));
         if (spec.HasStandby())
             wishes.Add(new("without btrfs", c => c.Node.Description.KeepsStandbys));
         if (homeId is null)

@@ -107,8 +107,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         if (FindDeparture(service, replica) is not { } departure || departure.From.Id != replica.NodeId)
             return false;
-        Explain(replica, (departure.Obstacle ?? departure.Failure) is { } reason
-            ? Explanation.DataStays(departure, reason) : Explanation.DataMoves(departure));
+        Explain(replica, departure.Explain());
         return true;
     }
 
@@ -173,9 +172,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// node.</summary>
     public void Hold(Wanted wanted, Explanation why)
     {
-        if (why.Reason == ReplicaReason.NoNode && FindDeparture(wanted.Service, wanted.Replica) is { } departure)
-            why = (departure.Obstacle ?? departure.Failure) is { } reason
-                ? Explanation.NoNode(departure.DescribeStay(reason)) : Explanation.DataMoves(departure);
+        if (why.Reason == ReplicaReason.NoNode && FindDeparture(wanted.Service, wanted.Replica)?.Explain() is { } data)
+            why = data.Reason == ReplicaReason.DataMoves ? data : Explanation.NoNode(data.Message);
         if (!wanted.IsNew)
             Explain(wanted.Replica, why);
         else

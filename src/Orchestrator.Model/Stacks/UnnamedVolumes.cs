@@ -2,8 +2,8 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Stacks;
 
-/// <summary>Volumes that have no name in the compose file. Each slot of the service, such as db.1, keeps its own volume.
-/// </summary>
+/// <summary>Volumes that have no name in the compose file. Each slot of the service, such as db.1, keeps its own
+/// volume.</summary>
 public static class UnnamedVolumes
 {
     // Limits the unnamed volumes, because an image may declare any number, and each needs a record for every slot.
@@ -27,8 +27,8 @@ public static class UnnamedVolumes
         service.Container.UnnamedVolumes.AddRange(ofFile.Concat(ofImage).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
         return ofImage.FindAll(path => DataTies.IsEphemeralByNumber(service, path)).ConvertAll(path =>
             $"service {service.Name}: image {service.Container.Image} stores data in {path}, for which the file has no "
-            + $"volume, so each replica has other files, and loses them in a move; add \"{NameOf(path)}:{path}\" to the "
-            + $"service's `volumes`, and {NameOf(path)}: to `volumes` at the top level");
+            + $"volume, so each replica has other files, and loses them in a move; add \"{NameOf(path)}:{path}\" to "
+            + $"the service's `volumes`, and {NameOf(path)}: to `volumes` at the top level");
     }
 
     // Suggests a name for the volume: the last part of the path, such as "data" for "/var/lib/postgresql/data".

@@ -106,7 +106,8 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
     private void BeginAgainAfterJobs(IReadOnlyList<ServiceProgress> services, TimeSpan now)
     {
         var done = services.Count(s => s is { IsJob: true, Outcome: Outcome.Up });
-        if ((done > _jobsDone || services.Any(s => s is { AwaitsData: true, Outcome: Outcome.Working })) && limit is null)
+        var movesData = services.Any(s => s is { AwaitsData: true, Outcome: Outcome.Working });
+        if ((done > _jobsDone || movesData) && limit is null)
             _began = now;
         _jobsDone = done;
     }

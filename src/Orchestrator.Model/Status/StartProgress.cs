@@ -12,7 +12,8 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
         var awaited = judged.Where(status => !started.Contains(status.Service.Name))
             .SelectMany(status => status.Service.Spec.DependsOn).Select(needed => needed.Service).ToHashSet();
         return found.ConvertAll(service => started.Contains(service.Name) && !awaited.Contains(service.Name)
-            && !service.AwaitsData && service.Outcome is Outcome.Waiting or Outcome.Working or Outcome.Failed ? AsStarted(service) : service);
+            && !service.AwaitsData && service.Outcome is Outcome.Waiting or Outcome.Working or Outcome.Failed
+            ? AsStarted(service) : service);
     }
 
     private static ServiceProgress AsStarted(ServiceProgress service) => service with

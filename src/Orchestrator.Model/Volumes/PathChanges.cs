@@ -32,8 +32,8 @@ internal static class PathChanges
         if (draft.Level >= FormatLevel.Sixth && draft.Volume(set.Name)?.On(set.NodeId) is null)
             foreach (var writer in FindWriters(draft.ReplicasOn(set.NodeId), set.Name).ToList())
                 Record(draft, writer, set.Name, isFilled: true);
-        if (draft.Volume(set.Name)?.On(set.NodeId)?.WouldChange(set.Kind) == true
-            && (DataPaths.IsPath(set.Name) || (draft.Level >= FormatLevel.Eighth && draft.Volume(set.Name)!.IsUnnamed())))
+        if (draft.Volume(set.Name)?.On(set.NodeId)?.WouldChange(set.Kind) == true && (DataPaths.IsPath(set.Name)
+            || (draft.Level >= FormatLevel.Eighth && draft.Volume(set.Name)!.IsUnnamed())))
             draft.Edit(set.Name).On(set.NodeId)!.Kind = set.Kind;
         return null;
     }

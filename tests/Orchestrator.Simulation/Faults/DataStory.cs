@@ -240,7 +240,7 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     {
         _stack = _stack.Clone();
         // A new name gives another anonymous volume, for which the real gate asks for a consent.
-        var service = Dice.Of<ServiceSpec>([.. _stack.Services.Where(spec => spec.Container.UnnamedVolumes.Count == 0)]);
+        var service = Dice.Of<ServiceSpec>([.. _stack.Services.Where(s => s.Container.UnnamedVolumes.Count == 0)]);
         service.Name = service.Name.EndsWith('x') ? service.Name[..^1] : $"{service.Name}x";
         Apply();
     }

@@ -72,7 +72,8 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         if (all.Exists(r => IsHeldWithItsData(state, service, r)))
             return "";
         if (all.Exists(r => r.IsLive() && r.WhyWaiting() == ReplicaReason.DataStays))
-            return Oracle.FindNodeForData(state, service, number) is { } free ? $"its data stays, but {free.Id} has room" : "";
+            return Oracle.FindNodeForData(state, service, number) is { } free
+                ? $"its data stays, but {free.Id} has room" : "";
         if (all.Exists(r => r.IsLive() && r.WhyWaiting() == ReplicaReason.DataMoves) && HasReasonToWait(state, service))
             return "";
         // The minimum of available replicas may keep a replica on a drained node.
@@ -127,7 +128,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
 
     /// <summary>Returns an empty text for a valid reason, and null if there is none. Any other text says why the reason
     /// is false.</summary>
-    private string? Excuse(ClusterState state, Service service, Replica newest)
+    private static string? Excuse(ClusterState state, Service service, Replica newest)
     {
         var (reason, message) = (newest.WhyWaiting(), newest.Message);
         if (reason == ReplicaReason.NoNode)

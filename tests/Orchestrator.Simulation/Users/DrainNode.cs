@@ -18,8 +18,8 @@ internal sealed class DrainNode(string nodeId, Availability availability, int? d
                 : new DrainNode(node.Id, Availability.Active, deadlineMs: null)
             : null;
 
-    public override string Text => $"{(availability == Availability.Drain ? "drain" : "activate")} {nodeId}{(deadlineMs is { } limit ? $" within {limit} ms" : "")}"
-        + (MovesVolumes ? " with its data" : "");
+    public override string Text => $"{(availability == Availability.Drain ? "drain" : "activate")} {nodeId}"
+        + (deadlineMs is { } limit ? $" within {limit} ms" : "") + (MovesVolumes ? " with its data" : "");
 
     public override string Subject => $"availability of {nodeId}";
 

@@ -56,7 +56,8 @@ public sealed class VolumeSwitchTests : IAsyncLifetime
 
         await _cluster.RunsOnAsync("a");
         Assert.Equal(("a", "a"), NodesIn(_cluster.State));
-        Assert.Equal([Data, Log], _cluster["b"].Got(VolumeVerb.VolumeDecline).Select(call => call.Name).ToHashSet().Order());
+        var declined = _cluster["b"].Got(VolumeVerb.VolumeDecline).Select(call => call.Name);
+        Assert.Equal([Data, Log], declined.Distinct().Order());
 
         _cluster["b"].Refuses = _ => false;
         Assert.Equal("is on b", await DrainAsync());
@@ -78,7 +79,8 @@ public sealed class VolumeSwitchTests : IAsyncLifetime
     {
         var request = new UpdateNodeRequest { Node = "a", DrainedToo = { "b" }, Availability = Availability.Drain };
 
-        var refusal = await RefusalAsync(() => _cluster.Api.UpdateNodeAsync(request, cancellationToken: Stop).ResponseAsync);
+        var refusal = await RefusalAsync(
+            () => _cluster.Api.UpdateNodeAsync(request, cancellationToken: Stop).ResponseAsync);
 
         Assert.Contains("no other node can run shop/db", refusal, StringComparison.Ordinal);
         Assert.All(_cluster.State.Nodes.Values, node => Assert.Equal(Availability.Active, node.Availability));
