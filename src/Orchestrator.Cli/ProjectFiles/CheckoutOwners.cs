@@ -23,7 +23,8 @@ internal sealed record CheckoutOwners(TarEntry Top)
 
     public static CheckoutOwners Of(StackSpec stack, OfferedPath offered, string project)
     {
-        bool Writes(MountSpec mount) => !mount.ReadOnly && offered.Sources.Contains(DataPaths.Of(mount));
+        bool Writes(MountSpec mount) =>
+            !mount.ReadOnly && DataPaths.Of(mount) is { } path && offered.Sources.Contains(path);
         var writers = stack.Services.Select(service => service.Container).Where(each => each.Mounts.Any(Writes));
         return new CheckoutOwners(ProjectArchive.TopOf(project)) { Writers = [.. writers.Select(each => each.User)] };
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
 using Xunit;
 
@@ -7,6 +8,19 @@ namespace Orchestrator.Tests.Cli;
 /// <summary>The project's directory belongs to 1000:1000, and the user 1001:1001 applies.</summary>
 public sealed class CheckoutOwnersTests
 {
+    [Fact]
+    public void A_service_may_have_a_volume_beside_its_directory()
+    {
+        var web = new ServiceSpec { Container = new ContainerSpec { User = "70" } };
+        web.Container.Mounts.Add(new MountSpec { Source = "data" });
+        web.Container.Mounts.Add(new MountSpec { Type = MountType.Bind, Source = "/p/uploads" });
+
+        var owners = CheckoutOwners.Of(
+            new StackSpec { Services = { web } }, new OfferedPath { Sources = { "/p/uploads" } }, Path.GetTempPath());
+
+        Assert.Equal(["70"], owners.Writers);
+    }
+
     [Theory]
     [InlineData(1000, 1000, "664", "", null)]
     [InlineData(1001, 1001, "600", "", null)]
