@@ -184,6 +184,10 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
     public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) =>
         Answer(request, new UpdateNodeResponse { Node = new Node { Hostname = request.Node, Labels = { request.SetLabels } } });
 
+    public override Task MoveVolumesAway(
+        MoveVolumesAwayRequest request, IServerStreamWriter<VolumeProgress> responseStream,
+        ServerCallContext context) => Task.CompletedTask;
+
     public override Task<Forecast> ForecastLoss(ForecastLossRequest request, ServerCallContext context) =>
         Forecast is null ? base.ForecastLoss(request, context) : Answer(request, Forecast);
 
