@@ -93,7 +93,8 @@ public sealed class PathArrival(string path, string id)
             target.SyncFileSystem();
             AtomicFile.Write(Path.Combine(Place, Emptied), []);
         }
-        foreach (var name in fresh.List())
+        // A backup or a move can bring the remains of an interrupted arrival along, which may still be here, too.
+        foreach (var name in fresh.List().Where(name => !IsArrival(ByteName.FromBytes(name))))
             fresh.Move(name, target);
         CopyAttributes(fresh, target);
         target.SyncFileSystem();

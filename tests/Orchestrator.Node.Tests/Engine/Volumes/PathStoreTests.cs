@@ -37,6 +37,23 @@ public sealed class PathStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_that_contains_an_interrupted_arrival_is_restored_without_it()
+    {
+        const string Remains = ".orc-arrival.first.complete";
+        await ArriveAsync("first", "interrupted");
+        await _store.TakeAsync(_data, "second", async directory =>
+        {
+            Directory.CreateDirectory(Path.Combine(directory, Remains, "new"));
+            await File.WriteAllTextAsync(Path.Combine(directory, "saved"), "");
+            return 0;
+        });
+
+        _store.Settle(_data, "second");
+
+        Assert.Equal([Remains, "saved"], Names().Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void A_check_creates_nothing_and_finds_a_file_in_the_way()
     {
         File.WriteAllText(Path.Combine(_data, "file"), "");
