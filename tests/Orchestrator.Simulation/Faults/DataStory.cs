@@ -22,7 +22,7 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     /// anonymous volume.</summary>
     public const ulong FirstSeedWithMoves = FirstSeed + (StandbyStory.FirstSeed / 2);
 
-    private const int MachinesLeast = 3, BackupMs = 7000;
+    private const int MachinesLeast = 3, BackupMs = 7000, LateApplyMs = 130_000;
 
     private readonly List<(SimulatedMachine Machine, Action PutBack)> _images = [];
     private readonly List<ClusterState> _backups = [];
@@ -62,12 +62,22 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
             spec.Container.UnnamedVolumes.Add("/data");
         _stack.Services.Add(queue);
         After(BackupMs, SendAway);
-        // A service that nothing can place names no command for volumes, so the user takes the demands back.
-        cluster.Time.After(untilMs - cluster.Time.NowMs, () => Edit(_stack.Services, spec =>
+        cluster.Time.After(untilMs - cluster.Time.NowMs, TakeDemandsBack);
+    }
+
+    // A service that only a lost machine may run names no command for volumes. An earlier apply can still arrive.
+    private void TakeDemandsBack()
+    {
+        Edit(_stack.Services, spec =>
         {
             spec.Constraints.Clear();
             spec.Reservations = null;
-        }));
+        });
+        cluster.Time.After(LateApplyMs, () =>
+        {
+            if (State.Services.Values.Any(s => s.Spec is { Constraints.Count: > 0 } or { Reservations: not null }))
+                TakeDemandsBack();
+        });
     }
 
     private void SendAway()
