@@ -167,7 +167,10 @@ internal sealed class StackResolver(
         var confinement = Confine(caller, store.State, sent, hints);
         var spec = confinement.Copy(sent, StackSpec.Parser);
         for (var i = 0; i < spec.Services.Count; i++)
+        {
             spec.Services[i] = DefaultKeys.Clear(spec.Services[i].WithoutDemands());
+            spec.Services[i].HasLease = false;
+        }
         PrivateFiles.MoveBack(spec, offer);
         if (preview is null)
             CleaningJobs.Drop(spec);

@@ -19,7 +19,7 @@ public sealed class ExportTests
         "ContainerSpec.unnamed_volumes", "MountSpec.kept_volumes", "MountSpec.files", "SecretMount.version",
         "SecretSpec.content", "SecretSpec.version", "RouteSecret.version", "HttpRoute.certificate_version",
         "HttpRoute.options_port", "CronSpec.zone", "AutoUpdate.zone", "ServiceSpec.demanded_egress",
-        "ServiceSpec.default_keys", "RolloutPolicy.default_keys", "RolloutPolicy.is_unwritten",
+        "ServiceSpec.default_keys", "RolloutPolicy.default_keys", "RolloutPolicy.is_unwritten", "ServiceSpec.has_lease",
         "ServiceSpec.raised", "Resources.memory_reservation_bytes", "Resources.cpuset_mems",
     ];
 

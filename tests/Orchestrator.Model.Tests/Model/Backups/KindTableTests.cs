@@ -53,6 +53,7 @@ public sealed class KindTableTests
     {
         var (shop, node) = Start(mount);
         shop.Cluster.PowerOff(node);
+        shop.Cluster.Skip(60_000);
         return Outcome(shop, node);
     }
 

@@ -47,7 +47,7 @@ public sealed class SpecFieldTests
         RolloutPolicy: parallelism delay_ms failure_action monitor_ms max_failure_ppm order progress_deadline_ms canary
         RolloutPolicy: canary_percent blue_green manual_promotion keep_old_ms runs_again
         RolloutPolicy: parallelism_percent default_keys is_unwritten
-        ServiceSpec: default_keys
+        ServiceSpec: default_keys has_lease
         StackSpec: defaults
         Ulimit: soft hard
         LogOptions: max_size_bytes max_files

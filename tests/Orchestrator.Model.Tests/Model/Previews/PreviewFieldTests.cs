@@ -20,7 +20,7 @@ public sealed class PreviewFieldTests
     private const string Table = """
         limited StackSpec: name
         kept StackSpec: defaults
-        kept ServiceSpec: default_keys
+        kept ServiceSpec: default_keys has_lease
         kept PreviewSettings: domain tls lives_ms clean outside
         replaced PreviewSettings: without
         kept ServiceSpec: name constraints platform spread max_replicas_per_node affinity anti_affinity strategy

@@ -54,7 +54,7 @@ public sealed class KeptFieldTests
     [Fact]
     public void Each_field_has_a_row() => Assert.Equal(
         ServiceSpec.Descriptor.Fields.InDeclarationOrder().Select(each => each.Name).Order(),
-        Edits.Keys.Concat(OfVersion).Concat(OfDemands).Append("job").Order());
+        Edits.Keys.Concat(OfVersion).Concat(OfDemands).Concat(["job", "has_lease"]).Order());
 
     [Theory, MemberData(nameof(Fields))]
     public void An_undo_keeps_an_edit(string name)

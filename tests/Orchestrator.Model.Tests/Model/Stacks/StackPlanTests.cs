@@ -108,8 +108,8 @@ public sealed class StackPlanTests
         everything.Container.SecretEnvironment["K"] = "V";
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything);
         // The two lists of platforms follow from the images, whose changes are shown. `raised` is part of the level.
-        // `default_keys` marks the lines of other fields.
-        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 7
+        // `default_keys` marks the lines of other fields. Only replicas have `has_lease`.
+        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 8
             + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
         Assert.Equal(fields, shown.Count);
     }
