@@ -49,17 +49,19 @@ public sealed class ForecastCallTests
     }
 
     [Fact]
-    public async Task A_dry_run_has_the_risks_of_the_real_drain()
+    public async Task A_dry_run_has_the_findings_of_the_real_drain()
     {
         await using var cluster = await StartWithAsync(Specs.Service("db", image: "postgres:17")
             .With(spec => spec.Container.UnnamedVolumes.Add("/var/lib/postgresql/data")));
-        await cluster.JoinAsync("b");
-        Task<Forecast> AskAsync(params string[] accepted) => cluster.Api.ForecastDrainAsync(
-            new ForecastDrainRequest { Nodes = { "a" }, Checks = true, Accept = { accepted } },
-            cancellationToken: Stop).ResponseAsync;
+        Task<Forecast> AskAsync() => cluster.Api.ForecastDrainAsync(
+            new ForecastDrainRequest { Nodes = { "a" }, Checks = true }, cancellationToken: Stop).ResponseAsync;
+        Assert.Contains("no other node can run", Assert.Single((await AskAsync()).Refusals), StringComparison.Ordinal);
 
-        Assert.Contains("(risk: other-data)", Assert.Single((await AskAsync()).Refusals), StringComparison.Ordinal);
-        Assert.Empty((await AskAsync("other-data")).Refusals);
+        await cluster.JoinAsync("b");
+
+        var forecast = await AskAsync();
+        Assert.Empty(forecast.Refusals);
+        Assert.StartsWith("the cluster moves volume", Assert.Single(forecast.Warnings), StringComparison.Ordinal);
         Assert.Equal(Availability.Active, cluster.State.Nodes["a"].Availability);
     }
 
