@@ -37,10 +37,6 @@ public sealed class UnwrittenVolumesTests
         Assert.Equal([Name], volumes.FindWritten("r1"));
     }
 
-    private static async Task AwaitAsync(UnwrittenVolumes volumes, PathKind kind)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (volumes.Report().GetValueOrDefault(Name) != kind)
-            await Task.Delay(5, limit.Token);
-    }
+    private static Task AwaitAsync(UnwrittenVolumes volumes, PathKind kind) =>
+        Wait.UntilAsync(() => volumes.Report().GetValueOrDefault(Name) == kind);
 }
