@@ -140,7 +140,7 @@ internal sealed class ImaginedCluster
         return [.. lost.Select(each => new Operation { OrphanReplica = new OrphanReplica { ReplicaId = each.Id } })];
     }
 
-    // One call stops the replicas, and the next one switches their volumes.
+    // A move takes two rounds of the imagined cluster, because its replicas must have ended before the volumes switch.
     private bool MoveVolumes()
     {
         if (_switch is [_, ..] releases)
