@@ -25,9 +25,11 @@ internal sealed record DataUse(Service Service, int Slot, Volume Volume, VolumeC
 
     /// <summary>Returns whether the slot cannot stay on the node of its files.</summary>
     public bool MustLeave(ClusterState state, Node node) => node.MovesVolumes
-        || (!NodeRules.Allows(Service, node, state.Cluster)
-            && state.Nodes.Values.Any(other => NodeRules.Allows(Service, other, state.Cluster)))
-        || HasOutgrown(state, node);
+        || (state.Stacks.GetValueOrDefault(Service.Stack)?.KeepsDataInPlace != true
+            && (IsExcluded(state, node) || HasOutgrown(state, node)));
+
+    private bool IsExcluded(ClusterState state, Node node) => !NodeRules.Allows(Service, node, state.Cluster)
+        && state.Nodes.Values.Any(other => NodeRules.Allows(Service, other, state.Cluster));
 
     private bool Needs(DataUse other) =>
         (Service.Stack == other.Service.Stack && Service.Spec.Affinity.Contains(other.Service.Name))

@@ -67,6 +67,19 @@ public static class VolumeDepartures
                 select replica).FirstOrDefault();
     }
 
+    /// <summary>Marks the stacks whose data the raise to format level 8 would set in motion.</summary>
+    internal static void HoldBack(Draft draft)
+    {
+        var state = draft.Before;
+        var names = from service in state.Services.Values
+                    from use in DataUse.Of(state, service)
+                    where state.Nodes.TryGetValue(use.Copy.NodeId, out var node) && use.MustLeave(state, node)
+                    select service.Stack;
+        foreach (var name in names.Distinct())
+            if (draft.Stack(name) is { } stack)
+                draft.Amend(new Stack(stack) { KeepsDataInPlace = true });
+    }
+
     private static HashSet<string> FindFellows(List<Service> stack, HashSet<string> names) =>
     [
         .. Members.In(stack.Select(service => service.Spec)).Select(system => system.Services.Select(spec => spec.Name))

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
@@ -48,6 +49,7 @@ internal static class ServerChanges
         {
             VolumeChanges.RecordDevices(draft);
             WriterLeases.NoteAll(draft);
+            VolumeDepartures.HoldBack(draft);
         }
         return null;
     }

@@ -159,6 +159,28 @@ public sealed class FollowingDataTests
         Assert.Equal("a", Cluster.State.Volumes["shop_data"].Copies.Single().NodeId);
     }
 
+    [Theory, InlineData("constraint"), InlineData("reservation")]
+    public void An_upgrade_moves_nothing_before_the_next_change_of_the_stack(string cause)
+    {
+        var old = new FakeCluster();
+        old.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Seventh } });
+        old.AddNode("a");
+        old.Do(_shop.Put("shop", Db("named")));
+        old.Settle();
+        old.AddNode("b", memoryMiB: 16_384);
+        old.Do(Change(cause, Db("named")));
+        old.Settle(10_000);
+        var running = Assert.Single(old.Live("db"), each => each.IsServing());
+
+        old.Do(new Operation { RaiseFormatLevel = new RaiseFormatLevel { Level = FormatLevel.Eighth } });
+        old.Settle(10_000);
+        Assert.Equal(running.Id, old.Live("db").Single(each => each.IsServing()).Id);
+
+        old.Do(Change(cause, Db("named")));
+        old.Settle(10_000);
+        Assert.Equal("b", old.Live("db").Single(each => each.IsServing()).NodeId);
+    }
+
     [Fact]
     public void The_data_of_a_stopped_service_and_of_a_new_name_follows_too()
     {
