@@ -62,11 +62,11 @@ as_before() {
   wrong "$* ends with $code: $(errors)"
 }
 
-# cluster WORKERS makes one server, the workers, the image $box and the project's directory.
+# cluster WORKERS [SERVERS] makes the machines, the image $box and the project's directory.
 cluster() {
   local tree=$work/image
   need busybox curl jq perl
-  lab up 1 "$1" >/dev/null 2>&1 || missing "the lab does not start"
+  lab up "${2:-1}" "$1" >/dev/null 2>&1 || missing "the lab does not start"
   mkdir -p "$tree"/{bin,etc,tmp,proc,sys,dev}
   cp "$(type -P busybox)" "$tree/bin/busybox"
   echo hello >"$tree/etc/index.html"
@@ -96,6 +96,28 @@ noticed() {
     missing "the cluster does not notice the files in $1"
 }
 schedule() { orc volume backup schedule "$1" /mnt/backups --password-file password "${@:2}"; } # VOLUME OPTIONS...
+# lose_all replaces the server and agent1 by empty machines. The new server begins with the newest backup.
+lose_all() {
+  local old
+  old=$(orc node ls | grep -w agent1 | cut -d' ' -f1)
+  laptop cat password >"$LAB/server1/password"
+  lab kill server1
+  lab reset agent1
+  rm -rf "$LAB"/{agent1,server1}/data "$LAB"/disks/agent1/root/{home,srv}/*
+  lab start server1 --restore /mnt/backups --restore-password-file "$LAB/server1/password"
+  within 60 "cp $LAB/server1/data/admin.json $LAB/admin.json && laptop timeout 5 $ORC_BIN/orc cluster info" ||
+    missing "the restored server does not answer"
+  lab start agent1
+  within 60 "orc node ls | grep -v ^$old | grep -w agent1 | grep -w ready" || missing "the new worker does not join"
+}
+# new_disk makes an empty disk that all workers reach, as over iSCSI. Its device is in $disk afterwards.
+new_disk() {
+  need mkfs.ext4 losetup
+  truncate -s 64M "$work/disk.img"
+  mkfs.ext4 -q "$work/disk.img"
+  disk=$(losetup --find --show "$work/disk.img") || missing "there is no loop device"
+  trap 'clean; losetup --detach "$disk"' EXIT
+}
 # status_at ADDRESS prints the status of a request for the host shop.test.
 status_at() { on client curl -s --noproxy '*' -m 3 -o /dev/null -w '%{http_code}' -H 'Host: shop.test' "http://$1/"; }
 answers() { [ "$(status_at "$1")" = "${2:-200}" ]; } # ADDRESS [STATUS]

@@ -59,7 +59,7 @@ async function move(page: Page): Promise<void> {
 async function backUpCluster(page: Page): Promise<void> {
   await page.goto(`${url}#/cluster`);
   await act(page, "Schedule", plan, "orc cluster backup schedule /mnt/backups");
-  await act(page, "Back up now", {}, "orc cluster backup schedule /mnt/backups");
+  await act(page, "Back up now", {}, "orc cluster backup now");
   await act(page, "Schedule", { keep: "1", confirmName: "cluster" }, "--keep 1");
   await inspect(page, "cluster", "The last one was made");
   await act(page, "End schedule", { confirmName: "cluster" }, "orc cluster backup schedule --off");

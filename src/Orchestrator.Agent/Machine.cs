@@ -33,6 +33,7 @@ internal static class Machine
             KnowsWireguard = true,
             RunsHooks = true,
             FillsVariables = true,
+            ReachesVolumes = true,
             KnowsPreviews = true,
             ReadsGit = true,
             ReadsGitVariables = true,

@@ -25,7 +25,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     {
         try
         {
-            await send(await AnswerAsync(call));
+            await send(await ReachedVolumes.UseAsync(engine, call, () => AnswerAsync(call)));
         }
         catch (Exception e) when (e is ContainerException or IOException or UnauthorizedAccessException)
         {
@@ -222,10 +222,6 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private static void CheckPath(VolumeCall call)
     {
         var path = call.Name;
-        if (File.Exists(path))
-            throw new ContainerException(
-                $"{path} is a single file, and only directories are copied; copy it yourself. Afterwards, `orc volume "
-                + $"rm --force {path}` lets its services run on any node");
         if (!DataPaths.MayHoldData(Path.Exists(path) ? FileSystem.RealPath(path) : DataPaths.Normalize(path)))
             throw new ContainerException($"{path} belongs to the system, so it is neither copied nor replaced");
         if (call is { Verb: VolumeVerb.VolumeWrite, Replaces: false } && Path.Exists(path)
@@ -310,7 +306,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private async Task<VolumeData> WriteAsync(VolumeCall call)
     {
         // The new files of a path arrive inside of it, where a container could tamper with them.
-        if (!call.WhileUsed || DataPaths.IsPath(call.Name))
+        if (!call.WhileUsed || DataPaths.IsPath(call.Name) || call.Reached.Count > 0)
             RefuseUsed(call.Name);
         // A path may be on another disk, where the deletion of replaced files would not help.
         var replaced = engine.Volumes.ReplacedFiles;
@@ -319,6 +315,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             await Task.Run(() => makeRoom(call.NeededBytes), stopping);
         new DiskRoom(call.NeededBytes, call.NeededFiles)
             .CheckFits($"volume {call.Name}", engine.Volumes.FreeFor(call.Name));
+        if (call.IsFile)
+            engine.Volumes.Paths.ExpectFile(call.Name, call.Arrival);
         if (call.FromArrival.Length > 0)
             return Answer(await ArrivalCopy.MakeAsync(
                 engine.Volumes, call.FromArrival, call.Name, call.Arrival, stopping));

@@ -20,20 +20,26 @@ internal static class BackupScheduleCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var options = new BackupPlanOptions();
-        var all = Flag.Switch("--all", "also save all volumes, built images and project files, even later ones");
-        var incremental = Flag.Switch("--incremental", "with --all: store only the changes of volumes, with restic");
+        var all = Flag.Switch("--all", "save all volumes, built images and project files, even later ones (default)");
+        var stateOnly = Flag.Switch("--state-only", "save only the cluster's state, without volumes and images");
+        var incremental = Flag.Switch("--incremental", "store only the changes of volumes, with restic");
         var command = new Command("schedule", "Let the cluster back itself up regularly, or show when it does")
         {
-            all, incremental,
+            all, stateOnly, incremental,
         };
         options.AddTo(command, place);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var request = await options.ReadAsync(session, parse, parse.GetValue(place), cancellation);
+            request.StateOnly = parse.GetValue(stateOnly);
+            var namesVolumes = parse.GetValue(all) || parse.GetValue(incremental);
+            if (request.StateOnly && namesVolumes)
+                throw new RefusedException("--state-only excludes --all and --incremental", ExitCode.Usage);
             if (request.Plan is { } plan)
-                (plan.Everything, plan.Incremental) = (parse.GetValue(all), parse.GetValue(incremental));
-            else if (parse.GetValue(all) || parse.GetValue(incremental))
-                throw new RefusedException("--all and --incremental need a PLACE for the backups", ExitCode.Usage);
+                (plan.Everything, plan.Incremental) = (!request.StateOnly, parse.GetValue(incremental));
+            else if (request.StateOnly || namesVolumes)
+                throw new RefusedException(
+                    "--all, --state-only and --incremental need a PLACE for the backups", ExitCode.Usage);
             await RunAsync(session, request, cancellation);
             return ExitCode.Done;
         });
@@ -70,7 +76,7 @@ internal static class BackupScheduleCommand
     private static Table WithScope(Table table, BackupPlan? plan)
     {
         if (plan is not null)
-            table.Add("saves", plan.Everything ? "everything" : "only the cluster; --all adds volumes and images");
+            table.Add("saves", plan.Everything ? "everything" : "only the state, without volumes and images");
         return table;
     }
 

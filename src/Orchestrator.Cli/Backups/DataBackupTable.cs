@@ -20,6 +20,7 @@ internal static class DataBackupTable
     private static string NoteOf(DataBackup data) => data switch
     {
         { Error.Length: > 0 } => data.Error,
+        { Gap: BackupGap.None, IsUnused: true } => "no service uses it, so it needs only one backup",
         { Gap: BackupGap.None, LaterMs: > 0 } =>
             $"saved {Amount.Time(data.LaterMs)} later than other data of its stack",
         _ => DataBackups.Describe(data.Gap),

@@ -40,7 +40,7 @@ internal static class VerifyCommand
 
     private static IEnumerable<string> ListUnsaved(Backup backup) =>
         from data in DataBackups.Of(backup.State)
-        where data.Kind != SavedKind.Cluster && data.Gap is BackupGap.Unscheduled or BackupGap.SingleFile
+        where data.Kind != SavedKind.Cluster && data.Gap is BackupGap.Unscheduled or BackupGap.Placeholder
         select DataBackups.NameOf(data);
 
     private static Backup Read(string path, string password)

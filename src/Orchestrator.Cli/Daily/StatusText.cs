@@ -2,6 +2,7 @@ using System.Text;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Cli.Daily;
 
@@ -68,14 +69,14 @@ internal sealed class StatusText(ClusterStatus status, TimeProvider time, int wi
 
     private string SumBackups()
     {
-        if (status.Backups?.Where(data => data.Gap is BackupGap.None or BackupGap.Unscheduled).ToList()
-            is not [_, ..] wanted)
+        if (status.Backups?.Where(DataBackups.IsWanted).ToList() is not [_, ..] wanted)
             return "";
-        var saved = wanted.FindAll(data => data.NewestMs > 0);
+        var saved = wanted.FindAll(DataBackups.IsSaved);
         if (saved.Count == 0)
-            return Wrap(wanted.TrueForAll(data => data.Gap == BackupGap.Unscheduled)
-                ? "Backups: none; `orc cluster backup schedule` makes them" : "Backups: none yet");
-        var age = Text.Age(saved.Min(data => data.NewestMs), time);
+            return Wrap(wanted.Exists(data => data.Gap == BackupGap.None)
+                ? "Backups: none yet" : "Backups: none; `orc cluster backup schedule PLACE` makes them");
+        var aging = saved.FindAll(data => !data.IsUnused) is [_, ..] used ? used : saved;
+        var age = Text.Age(aging.Min(data => data.NewestMs), time);
         return Wrap(saved.Count == wanted.Count ? $"Backups: all are at most {age} old"
             : $"Backups: at most {age} old, but {wanted.Count - saved.Count} of {wanted.Count} are missing; "
                 + "`orc doctor` lists them");

@@ -22,7 +22,7 @@ internal sealed class BackupCommands(AgentStreams streams, Replica replica)
     {
         if (schedule.Before.Count + schedule.After.Count == 0)
             return null;
-        var (volume, _, node) = VolumeLookup.Copy(state, schedule.Volume, schedule.Node);
+        var (volume, _, node) = VolumeLookup.Files(state, schedule.Volume, schedule.Node);
         var users = (volume.On(node.Id)?.Users ?? []).Select(user => user.ServiceId).Distinct()
             .Select(id => state.Services.GetValueOrDefault(id)).OfType<Service>()
             .Where(s => schedule.Service.Length == 0 || schedule.Service == s.Name || schedule.Service == s.Id);
@@ -35,8 +35,8 @@ internal sealed class BackupCommands(AgentStreams streams, Replica replica)
     {
         if (schedule.Before.Count + schedule.After.Count == 0)
             return null;
-        var (volume, _, node) = VolumeLookup.Copy(state, schedule.Volume, schedule.Node);
-        var running = VolumeNames.Users(state.ReplicasOn(node.Id), volume.Name).Where(Lookup.IsRunning)
+        var (volume, _, node) = VolumeLookup.Files(state, schedule.Volume, schedule.Node);
+        var running = VolumeHold.UsersOf(state, volume.Name, node.Id).Where(Lookup.IsRunning)
             .Where(r => schedule.Service.Length == 0 || schedule.Service == r.Service || schedule.Service == NameOf(r))
             .OrderBy(r => r.Slot).ToList();
         return running.Select(NameOf).Distinct().Order(StringComparer.Ordinal).ToList() switch

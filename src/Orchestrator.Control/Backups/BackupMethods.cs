@@ -34,9 +34,12 @@ internal static class BackupMethods
         var backup = new ClusterBackup(parts.Store, parts.Proposals, parts.HeldKey, parts.Time);
         var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time)
         {
-            DataDirectory = dataDirectory,
+            DataDirectory = dataDirectory, Trials = new PlaceTrials(parts.Identity),
         };
-        var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key);
+        var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key)
+        {
+            Trials = new PlaceTrials(parts.Identity),
+        };
         api.Stream<BackupClusterRequest, BackupData>("Api/BackupCluster", backup.WriteAsync);
         api.Unary<ScheduleBackupsRequest, BackupRecord>("Api/ScheduleBackups", ofCluster.HandleAsync);
         api.Unary<ScheduleVolumeRequest, VolumeSchedule>("Api/ScheduleVolumeBackups", ofVolumes.ScheduleAsync);

@@ -17,13 +17,16 @@ internal sealed class BackupSchedule(
     /// <summary>A directory on the disk of this server's data.</summary>
     public required string DataDirectory { private get; init; }
 
+    public required PlaceTrials Trials { private get; init; }
+
     public async Task<BackupRecord> HandleAsync(
         ScheduleBackupsRequest request, Caller caller, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
+        var warnings = new List<string>();
         if (request.Plan is not null)
-            await ProposeAsync(await BeginAsync(request, cancellation), caller, cancellation);
+            await ProposeAsync(await BeginAsync(request, warnings, cancellation), caller, cancellation);
         else if (request.Off)
             await ProposeAsync([new Operation { SetBackupPlan = new() }], caller, cancellation);
         var isNow = request is { Now: true, Plan: null } && store.State.Cluster?.Backups?.Plan is not null;
@@ -33,20 +36,16 @@ internal sealed class BackupSchedule(
             await work.Get<VolumeBackupLoop>().SaveCoveredAsync(cancellation);
         if (isNow)
             await work.Get<BackupLoop>().SaveAsync(cancellation);
-        var record = store.State.Cluster?.Backups ?? new();
-        return request.Plan is null ? record
-            : new BackupRecord(record) { Warnings = { PlaceCheck.FindSharedFate(request.Plan.Place, DataDirectory) } };
+        return new BackupRecord(store.State.Cluster?.Backups ?? new BackupRecord()) { Warnings = { warnings } };
     }
 
     private async Task<IReadOnlyList<Operation>> BeginAsync(
-        ScheduleBackupsRequest request, CancellationToken cancellation)
+        ScheduleBackupsRequest request, List<string> warnings, CancellationToken cancellation)
     {
         Drills.Refuse(store.State, "makes no scheduled backups");
+        request.Plan.Everything = !request.StateOnly;
         if (BackupTimes.Error(request.Plan) is { } error)
             throw Refusals.Invalid(error);
-        if (!request.Plan.Everything && store.State.Cluster?.Backups?.Plan is { Everything: true })
-            throw Refusals.Precondition(
-                "this would end the backups of all volumes and images; add --all, or end them with --off first");
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
         {
             SessionToken = request.SessionToken,
@@ -56,6 +55,8 @@ internal sealed class BackupSchedule(
         Operation[] schedule =
             [.. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } }];
         var state = request.Plan.Everything ? StateAfter(schedule, secrets) : store.State;
+        warnings.AddRange(await Trials.CheckAsync(state.Cluster!, request.Plan, secrets, cancellation));
+        warnings.AddRange(PlaceCheck.FindSharedFate(request.Plan.Place, DataDirectory));
         await CheckRepositoriesAsync(state.Cluster!, cancellation);
         var reports = await new ScheduledBackup(new NodeBlobs(new NodeRelay(store, leader)), time).MakeAsync(
             state, new() { Plan = request.Plan }, key(), () => secrets, cancellation);

@@ -45,7 +45,7 @@ internal sealed class RestoreRun(
                 reason => reports.Add($"volume {step.Names}: {reason}"),
                 () => SwitchAsync(step, backups, cancellation));
         }
-        Result.Warnings.Add(Data.DescribeFound().Concat(Data.DescribeUnused()));
+        Result.Warnings.Add(Data.DescribeFound().Concat(Data.DescribeUnused()).Concat(Data.DescribeShared()));
     }
 
     /// <summary>Names the backups that no volume of the state claims. The cluster remembers the later ones, so that an
@@ -113,7 +113,7 @@ internal sealed class RestoreRun(
     private RestoredTar TarOf(PlannedVolume volume, StoredPart part, CancellationToken cancellation)
     {
         var (data, node) = (volume.Data, volume.Node!);
-        var place = new RestorePlace(data.Volume.Name, node, VolumeLookup.NodeOf(State, data.Copy));
+        var place = RestorePlace.For(State, data.Volume.Name, node, VolumeLookup.NodeOf(State, data.Copy));
         PathTransfers.Check(State, place.Volume, place.Replaces, node);
         return part.ToTar(place, cancellation);
     }

@@ -73,6 +73,7 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
             KnownOf = index => parts[index].Known, Seat = seat,
         };
         var backup = new GroupBackup(parts, snapshot.ReadAsync);
+        var lastUses = FindLastUses(work.Store.State, group);
         seat?.Uncounted = backup.AwaitUncountedAsync;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         try
@@ -81,9 +82,7 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
                 owned.Add(sleeper is null ? null : await work.Sessions.Sleep.KeepAwakeAsync(sleeper, stop.Token));
             parts.AddRange(group.Select((each, index) => PartOf(each, now, isFirst && index == 0, seat)));
             await backup.MakeAsync(stop.Token, work.Lost);
-            return parts.ConvertAll(part => BackupReports.Of(
-                new ClusterBackupReport(ReportOf(part.At, part.Name, part.Bytes)) { NeededBytes = part.NeededBytes },
-                part.Problem));
+            return [.. parts.Zip(lastUses, SuccessOf)];
         }
         catch (Exception e) when (!stop.IsCancellationRequested && e is not NotLeaderException)
         {
@@ -104,6 +103,20 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
         var saved = new SavedData(work.Store.State);
         return !group.Any(each => each.Stop) && group.Any(each => saved.HasNewWriter(each, before));
     }
+
+    // They are taken before the files are read, so that a use during the backup leads to another one.
+    private static List<ulong> FindLastUses(ClusterState state, IReadOnlyList<VolumeSchedule> group)
+    {
+        var saved = state.FormatLevel >= FormatLevel.Eighth ? new SavedData(state) : null;
+        return [.. group.Select(schedule => saved?.Find(schedule)?.LastUse ?? 0)];
+    }
+
+    private static IReadOnlyList<ClusterBackupReport> SuccessOf(VolumeBackup part, ulong lastUse) => BackupReports.Of(
+        new ClusterBackupReport(ReportOf(part.At, part.Name, part.Bytes))
+        {
+            NeededBytes = part.NeededBytes, LastUse = lastUse,
+        },
+        part.Problem);
 
     private VolumeBackup PartOf(VolumeSchedule schedule, DateTimeOffset now, bool isFirst, MomentSeat? seat) =>
         new VolumeBackup(work.Store.State.Cluster!, schedule, BackupSecrets.Of(schedule, work.Key()), now)

@@ -12,6 +12,8 @@ namespace Orchestrator.Control.Backups;
 /// and changes nothing.</summary>
 internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposals, Leader leader, Func<DataKey> key)
 {
+    public required PlaceTrials Trials { private get; init; }
+
     /// <summary>Finds a schedule by the names that a user gives.</summary>
     /// <exception cref="Grpc.Core.RpcException">There is none, or there are several.</exception>
     public static VolumeSchedule Find(ClusterState state, string volume, string node)
@@ -58,6 +60,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
             throw Refusals.Precondition(
                 $"a backup of volume {schedule.Volume} would miss the files of the anonymous volume {hidden.Name}, "
                 + "which is mounted within it; schedule that volume first");
+        var silent = await Trials.CheckAsync(
+            store.State.Cluster!, schedule.Record.Plan, BackupSecrets.Of(schedule, key()), cancellation);
         var group = saved.GroupOf(schedule);
         using var reservation = runs.Reserve(group);
         var reports = await runs.MakeAsync(group, isFirst: true, cancellation);
@@ -69,6 +73,7 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         schedule.Doubtful &= !schedule.Incremental;
         var answer = await PutAsync(schedule, caller, cancellation);
         await runs.RecordAsync(group.Zip(reports).Skip(1));
+        answer.Warnings.Add(silent);
         if (covering is not null)
             answer.Warnings.Add("this takes the place of the cluster's schedule, also for the other volumes of its "
                 + "services, because a volume has only one");
@@ -168,6 +173,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
 
     private static (string Volume, string Node) NamesOf(ClusterState state, VolumeSchedule asked)
     {
+        if (VolumeLookup.FindShared(state, asked.Volume, asked.Node) is { } shared)
+            return (shared.Volume.Name, "");
         var volume = VolumeLookup.Volume(state, asked.Volume);
         if (asked.Node.Length == 0 && volume.Copies.Where(c => !c.LeftBehind).ToList() is { Count: > 1 } copies)
             throw Refusals.Precondition(

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -17,6 +18,8 @@ internal sealed class AgentStreams(Sessions sessions)
     private static readonly TimeSpan s_search = TimeSpan.FromSeconds(6), s_look = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<string, Awaited> _awaited = new();
+
+    public ClusterState State => sessions.State;
 
     /// <exception cref="AgentUnreachableException">The node has no session, or does not answer.</exception>
     public async Task<AgentStream> OpenAsync(string nodeId, OpenStream request, CancellationToken cancellation)

@@ -32,6 +32,8 @@ internal sealed class Sessions(
     private TaskCompletionSource? _departed;
     private ClusterView _view = ClusterView.Of(store.State, null, departures);
 
+    public ClusterState State => store.State;
+
     public int Count
     {
         get

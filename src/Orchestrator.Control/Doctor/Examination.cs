@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Orchestrator.Control.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
@@ -76,7 +77,9 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         await store.ReadBarrierAsync(cancellation);
         var (state, run) = (store.State, Guid.NewGuid().ToString("N"));
         using var limit = new TimeLimit(NodeTimeouts.Examination.Wait, cancellation, work.Lost);
-        var servers = Task.WhenAll(state.Cluster!.Servers.OrderBy(s => s.Hostname, StringComparer.Ordinal).Select(s => ExamineAsync(state.Cluster, s, limit.Token)));
+        var places = PlaceTrials.Of(state, work.Key()).ToList();
+        var servers = Task.WhenAll(state.Cluster!.Servers.OrderBy(s => s.Hostname, StringComparer.Ordinal)
+            .Select(s => ExamineAsync(state.Cluster, s, places, limit.Token)));
         var backups = BackupLook.FindingsAsync(state, work.Key(), limit.Token);
         var nodes = await Task.WhenAll(
             from node in state.Nodes.Values.OrderBy(n => n.Hostname, StringComparer.Ordinal)
@@ -160,11 +163,13 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         };
     }
 
-    private async Task<ExaminedServer> ExamineAsync(Cluster cluster, ServerMember server, CancellationToken cancellation)
+    private async Task<ExaminedServer> ExamineAsync(
+        Cluster cluster, ServerMember server, List<PlaceTrial> places, CancellationToken cancellation)
     {
         var request = new ExamineServerRequest { Addresses = { cluster.Servers.Where(s => s.Id != server.Id).SelectMany(s => new[] { s.ApiAddress, s.RaftAddress }) } };
         if (server.Id == identity.Current.Id)
             return new ExaminedServer(server, await own.LookAsync(request, cancellation), null);
+        request.Places.Add(places);
         try
         {
             using var channel = new ServerChannel([server.ApiAddress], identity) { Patience = TimeSpan.Zero };

@@ -17,6 +17,7 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Ide
     public async Task<ServerFacts> LookAsync(ExamineServerRequest request, CancellationToken cancellation)
     {
         var (began, clock) = (Stopwatch.GetTimestamp(), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var places = PlaceTrials.RunAsync(request.Places, cancellation);
         var tried = await Task.WhenAll(
             request.Addresses.Select(a => TcpTrial.TryAsync(a, NodeTimeouts.Examination.Work, cancellation)));
         var outdated = await ResticVersion.FindOutdatedAsync("restic", cancellation);
@@ -33,6 +34,7 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Ide
             ReplacedLibraries = { Linux.ReplacedLibraries.Of(Environment.ProcessId) },
             NeedsReboot = Linux.DueReboot.IsAnnounced,
             OutdatedRestic = outdated ?? "",
+            PlaceProblems = { await places },
             TookMs = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
     }

@@ -3,7 +3,6 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -67,6 +66,8 @@ internal sealed class JointSnapshot(
             Verb = VolumeVerb.VolumeCopy, IsBrief = true, JoinsMoment = true, Copied = { orders },
         };
         var known = Enumerable.Range(0, orders.Count).Select(KnownOf).ToList();
+        await using var holds = new VolumeHolds(changes, work.Store);
+        await holds.KeepOnAsync(orders.Select(order => order.Name), node, Reason);
         using var source = await _streams.OpenAsync(node, call, cancellation);
         var meeting = MeetAsync(seat, node, source, known, cancellation);
         // The stream of a node that is cut off can hang for long.
@@ -112,7 +113,9 @@ internal sealed class JointSnapshot(
 
     private (Node Node, List<CopiedVolume> Orders) OrdersOf(RunningTransfers.Transfer transfer)
     {
-        var found = requests.Select(each => VolumeLookup.Copy(work.Store.State, each.Name, each.Node)).ToList();
+        var found = requests.Select(each => VolumeLookup.Files(work.Store.State, each.Name, each.Node)).ToList();
+        if (found.Exists(each => each.Node.Id != found[0].Node.Id))
+            throw Refusals.Precondition($"a service of volume {found[0].Volume.Name} has just moved; try again");
         var orders = found.Select((each, index) => new CopiedVolume
         {
             Name = each.Volume.Name, Arrival = each.Copy.Arrival, NewArrival = transfer.NewArrival(),
@@ -129,15 +132,16 @@ internal sealed class JointSnapshot(
         // Each read shows one moment. Copies are needed to join several reads, or if something waits for their end.
         var (isGroup, wantsCopies) = (orders.Count > 1, orders.Count > 1 || stops || copied is not null);
         await using var holds = new VolumeHolds(changes, work.Store);
-        if (stops)
-            await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: true, cancellation);
+        var names = orders.ConvertAll(order => order.Name);
+        await (stops ? holds.TakeAsync(names, node, Reason, stop: true, cancellation)
+            : holds.KeepOnAsync(names, node, Reason));
         try
         {
             var hasCopies = wantsCopies && await TryCopyAsync(node, orders, cancellation);
             if (hasCopies)
                 await ReleaseAsync(holds, copied);
             else if (isGroup && !stops)
-                await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: false, cancellation);
+                await holds.ReplaceAsync(names, node, Reason, cancellation);
             foreach (var (index, order) in orders.Index())
                 yield return ReadAsync(
                     node, hasCopies ? ReadCopy(order) : ReadVolume(order, isHeld: stops || isGroup), [KnownOf(index)],
@@ -162,7 +166,7 @@ internal sealed class JointSnapshot(
                 ? true : throw Refusals.Precondition($"node {node.Hostname} stopped answering before it was done");
         }
         catch (NodeRefusalException)
-            when (!orders.Exists(order => VolumeNames.Users(work.Store.State.ReplicasOn(node.Id), order.Name).Any()))
+            when (!orders.Exists(order => VolumeHold.UsersOf(work.Store.State, order.Name, node.Id).Any()))
         {
             return false;
         }

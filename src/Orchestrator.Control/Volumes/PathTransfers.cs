@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -19,11 +20,6 @@ internal static class PathTransfers
             return;
         if (!DataPaths.MayHoldData(path))
             throw Refusals.Precondition($"{path} belongs to the system, so it is neither copied nor replaced");
-        if (state.Volumes.GetValueOrDefault(path)?.Copies
-            .Any(copy => copy.NodeId == from?.Id && copy.Kind == PathKind.PathChangedFile) == true)
-            throw Refusals.Precondition(
-                $"{path} is a single file, and only directories are moved or restored; copy it to {to.Hostname} "
-                + $"yourself, and run `orc volume rm --force {path}`");
         if (from?.Id == to.Id)
             return;
         if (Others(state, path, from).FirstOrDefault(other => DataPaths.IsWithin(path, other)) is { } outer)
@@ -35,7 +31,8 @@ internal static class PathTransfers
     /// <summary>Returns whether the cluster knows the files that the node has at the path, so that they may be
     /// replaced.</summary>
     public static bool Replaces(ClusterState state, string path, Node to) =>
-        state.Volumes.GetValueOrDefault(path)?.Copies.Any(copy => copy.NodeId == to.Id) == true;
+        state.Volumes.GetValueOrDefault(path)?.Copies.Any(copy => copy.NodeId == to.Id) == true
+        || SharedData.Find(state, path) is not null;
 
     private static IEnumerable<string> Others(ClusterState state, string path, Node? node) =>
         from volume in state.Volumes.Values

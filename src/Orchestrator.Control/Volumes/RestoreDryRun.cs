@@ -1,7 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -23,11 +22,10 @@ internal sealed class RestoreDryRun(Proposals proposals, ClusterState state, Cal
 
     private void AddHold(string volume, Node node)
     {
-        var hold = new HoldVolume { Name = volume, NodeId = node.Id, Reason = "is being restored", Stop = stops };
-        proposals.Simulate(state, new Operation { HoldVolume = hold });
+        proposals.Simulate(state, VolumeHold.Describe(state, volume, node, "is being restored", stops));
         var result = caller.DryRun!;
         var listed = result.Steps.Where(step => step.Kind == "replica").Select(step => step.Name).ToList();
-        var users = VolumeNames.Users(caller.See(state).ReplicasOn(node.Id), volume)
+        var users = VolumeHold.UsersOf(caller.See(state), volume, node.Id)
             .Where(replica => replica.Desired == DesiredState.DesiredRunning)
             .Select(replica => FormattableString.Invariant($"{replica.Stack}/{replica.Service}.{replica.Slot}"));
         foreach (var user in users.Except(listed))

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -12,6 +13,27 @@ namespace Orchestrator.Control.Volumes;
 internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
 {
     public bool IsPath => DataPaths.IsPath(Volume);
+
+    /// <summary>True for a block device or a file server. No start of a replica completes their switch.</summary>
+    public bool IsReached { get; private init; }
+
+    /// <summary>True if all nodes reach the files, so that the state has no record to switch.</summary>
+    public bool IsShared { get; private init; }
+
+    /// <summary>True if the new files arrive among the present ones, where containers could tamper with them.</summary>
+    public bool ArrivesInside => IsPath || IsReached;
+
+    public static RestorePlace For(ClusterState state, string volume, Node node, Node? replaces)
+    {
+        var isShared = SharedData.IsSeenBy(state, volume, (replaces ?? node).Id);
+        if (isShared)
+            Drills.Refuse(state, "does not replace files that production shares");
+        return new RestorePlace(volume, node, replaces)
+        {
+            IsShared = isShared,
+            IsReached = isShared || (!DataPaths.IsPath(volume) && SharedData.FindMount(state, volume) is not null),
+        };
+    }
 
     /// <summary>Chooses the node for the data of a backup. The name may be VOLUME@NODE, as that of a schedule.
     /// </summary>
@@ -25,6 +47,13 @@ internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
     /// <param name="from">Names the node of the copy if the volume has several, and may be empty.</param>
     /// <param name="to">Names the node that gets the data. If it is empty, that is the node of the copy.</param>
     public static RestorePlace Of(ClusterState state, string name, string from, string to)
+    {
+        var (volume, node, replaces) = VolumeLookup.FindShared(state, name, from) is { } shared
+            ? new RestorePlace(shared.Volume.Name, shared.Node, shared.Node) : OfRecord(state, name, from, to);
+        return For(state, volume, node, replaces);
+    }
+
+    private static RestorePlace OfRecord(ClusterState state, string name, string from, string to)
     {
         var volume = VolumeLookup.Find(state, name);
         if (to.Length == 0 && state.Nodes.Values.Any(n => n.Hostname == from && n.Status == NodeStatus.NodeReady))
@@ -43,8 +72,9 @@ internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
         + (volumes.Count == 1 ? "" : $", together with {string.Join(", ", volumes.Skip(1))}");
 
     /// <summary>Returns the operation that makes the received files the volume, and ends its hold.</summary>
-    public Operation Switch(string arrival) => Replaces is { } old && old.Id != Node.Id
-        ? new Operation
+    public Operation Switch(string arrival) =>
+        IsShared ? new Operation { ReleaseVolume = new ReleaseVolume { Name = Volume } }
+        : Replaces is { } old && old.Id != Node.Id ? new Operation
         {
             ReleaseVolume = new ReleaseVolume { Name = Volume, NodeId = old.Id, MovedTo = Node.Id, Arrival = arrival },
         }

@@ -13,13 +13,13 @@ internal sealed class TarUpload(LeaderWork work, RestoredTar archive, TransferPr
 
     public IncomingVolume ToIncoming() => new IncomingVolume(Place, SendAsync) { NeededBytes = archive.NeededBytes };
 
-    // The new files of a path arrive inside of it, where its containers could tamper with them. So they wait on the
-    // agent's disk. Without room there, they arrive after the stop.
+    // The new files of a path or a device arrive inside of it, where its containers could tamper with them. So
+    // they wait on the agent's disk. Without room there, they arrive after the stop.
     private async Task<VolumeSum> SendAsync(SwitchPart part, CancellationToken cancellation)
     {
         var write = WriteOf(Place.Volume, part.Arrival);
         write.WhileUsed = part.IsUsed;
-        if (!part.IsUsed || !Place.IsPath || Place.Replaces?.Id != Place.Node.Id)
+        if (!part.IsUsed || !Place.ArrivesInside || Place.Replaces?.Id != Place.Node.Id)
             return await UploadAsync(archive.Tar, write, cancellation);
         try
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -12,6 +13,9 @@ internal sealed class VolumeAddition(LeaderWork work, string name, string nodeNa
         IAsyncEnumerable<VolumeData> tar, bool overwrites, CancellationToken cancellation)
     {
         var (volume, copy, node) = Find();
+        if (volume.IsSingleFile(copy) || SharedData.IsExclusive(work.Store.State, volume.Name))
+            throw Refusals.Precondition(
+                $"{name} takes no single files; `orc volume backup restore {name} --stop` replaces all of it");
         var call = new VolumeCall
         {
             Name = volume.Name, Verb = VolumeVerb.VolumeAddFiles, Arrival = copy.Arrival, Overwrites = overwrites,
@@ -31,7 +35,7 @@ internal sealed class VolumeAddition(LeaderWork work, string name, string nodeNa
 
     private (Volume Volume, VolumeCopy Copy, Node Node) Find()
     {
-        var found = VolumeLookup.Copy(work.Store.State, name, nodeName);
+        var found = VolumeLookup.Files(work.Store.State, name, nodeName);
         return found.Copy.Held.Length == 0 ? found
             : throw Refusals.Precondition($"volume {name} {found.Copy.Held}; try again when that has ended");
     }

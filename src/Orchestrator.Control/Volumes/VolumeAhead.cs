@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -12,7 +13,10 @@ internal sealed class VolumeAhead(LeaderWork work, string name, string nodeName)
     public async IAsyncEnumerable<VolumeData> ReadAsync(
         KnownKeys known, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var (volume, copy, node) = VolumeLookup.Copy(work.Store.State, name, nodeName);
+        var (volume, copy, node) = VolumeLookup.Files(work.Store.State, name, nodeName);
+        // Only a hold lets a node mount a shared device, and this read has none.
+        if (SharedData.IsExclusive(work.Store.State, volume.Name))
+            yield break;
         var call = new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeReadAhead, Arrival = copy.Arrival };
         using var source = await new VolumeStreams(work.Streams).OpenAsync(node, call, cancellation);
         await foreach (var data in KnownKeys.ReadAsync(node, source, [known], cancellation))

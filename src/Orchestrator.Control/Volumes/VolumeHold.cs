@@ -37,6 +37,8 @@ internal sealed class VolumeHold : IAsyncDisposable
            from copy in volume.Copies
            where copy.Held.Length > 0
            select new Operation { ReleaseVolume = new ReleaseVolume { Name = volume.Name, NodeId = copy.NodeId } },
+        .. from hold in state.Cluster?.SharedHolds ?? []
+           select new Operation { ReleaseVolume = new ReleaseVolume { Name = hold.Name } },
     ];
 
     /// <summary>
@@ -51,7 +53,7 @@ internal sealed class VolumeHold : IAsyncDisposable
         if (node.Status != NodeStatus.NodeReady)
             await AwaitUnusedAsync(store, volume, node, s_loss, cancellation);
         var patience = LongestWait(store.State, volume, node.Id);
-        await proposals.ProposeAsync(new Operation { HoldVolume = new HoldVolume { Name = volume, NodeId = node.Id, Reason = reason, Stop = stop } });
+        await proposals.ProposeAsync(Describe(store.State, volume, node, reason, stop));
         var hold = new VolumeHold(proposals, volume, node.Id);
         try
         {
@@ -65,9 +67,35 @@ internal sealed class VolumeHold : IAsyncDisposable
         }
     }
 
+    /// <summary>Keeps other nodes from mounting a shared device while this one has mounted it for a copy.</summary>
+    public static async Task<VolumeHold> KeepOnAsync(VolumeProposals proposals, string volume, Node node, string reason)
+    {
+        var hold = new HoldVolume
+        {
+            Name = volume, NodeId = node.Id, Reason = reason, IsShared = true, SparesNode = true,
+        };
+        await proposals.ProposeAsync(new Operation { HoldVolume = hold });
+        return new VolumeHold(proposals, volume, node.Id);
+    }
+
+    public static Operation Describe(ClusterState state, string volume, Node node, string reason, bool stop) =>
+        new Operation
+        {
+            HoldVolume = new HoldVolume
+            {
+                Name = volume, NodeId = node.Id, Reason = reason, Stop = stop,
+                IsShared = SharedData.IsSeenBy(state, volume, node.Id),
+            },
+        };
+
+    /// <summary>Returns the replicas that a hold of the node's files concerns.</summary>
+    public static IEnumerable<Replica> UsersOf(ClusterState state, string volume, string nodeId) =>
+        SharedData.IsSeenBy(state, volume, nodeId) ? SharedData.UsersOf(state, volume)
+            : VolumeNames.Users(state.ReplicasOn(nodeId), volume);
+
     /// <summary>Returns the longest time that the replicas that use the copy may need to stop.</summary>
     public static TimeSpan LongestWait(ClusterState state, string volume, string nodeId) =>
-        s_margin + TimeSpan.FromMilliseconds(VolumeNames.Users(state.ReplicasOn(nodeId), volume)
+        s_margin + TimeSpan.FromMilliseconds(UsersOf(state, volume, nodeId)
             .Select(r => state.DrainMsOf(r) + StableIdentity.GraceMs(r.Spec)).DefaultIfEmpty().Max());
 
     private static async Task AwaitUnusedAsync(ReplicatedStore store, string volume, Node node, TimeSpan patience, CancellationToken cancellation)
@@ -76,7 +104,7 @@ internal sealed class VolumeHold : IAsyncDisposable
         var state = store.State;
         try
         {
-            while (VolumeNames.Users(state.ReplicasOn(node.Id), volume).Any())
+            while (UsersOf(state, volume, node.Id).Any())
                 state = await store.WaitForRevisionAfterAsync(state.Revision, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -87,7 +115,8 @@ internal sealed class VolumeHold : IAsyncDisposable
 
     private static string StillUsed(ClusterState state, string volume, Node node, TimeSpan patience)
     {
-        var users = string.Join(", ", VolumeNames.Users(state.ReplicasOn(node.Id), volume).Select(r => FormattableString.Invariant($"{r.Stack}/{r.Service}.{r.Slot}")));
+        var users = string.Join(", ", UsersOf(state, volume, node.Id)
+            .Select(r => FormattableString.Invariant($"{r.Stack}/{r.Service}.{r.Slot}")));
         return state.Nodes.GetValueOrDefault(node.Id)?.Status == NodeStatus.NodeReady
             ? $"volume {volume}: {users} did not stop on {node.Hostname} within {patience.TotalSeconds:0} s, so "
                 + "nothing was changed; try again"

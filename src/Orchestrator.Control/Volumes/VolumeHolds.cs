@@ -1,5 +1,6 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -13,6 +14,21 @@ internal sealed class VolumeHolds(VolumeProposals changes, ReplicatedStore store
     {
         foreach (var volume in volumes)
             _holds.Add(await VolumeHold.TakeAsync(changes, store, volume, node, reason, stop, cancellation));
+    }
+
+    /// <summary>Holds those of the volumes that are on a shared device for this node.</summary>
+    public async Task KeepOnAsync(IEnumerable<string> volumes, Node node, string reason)
+    {
+        foreach (var volume in volumes.Where(name => SharedData.IsExclusive(store.State, name)))
+            _holds.Add(await VolumeHold.KeepOnAsync(changes, volume, node, reason));
+    }
+
+    /// <summary>Ends the present holds, and keeps all replicas away from volumes that nothing uses.</summary>
+    public async Task ReplaceAsync(
+        IEnumerable<string> volumes, Node node, string reason, CancellationToken cancellation)
+    {
+        await DisposeAsync();
+        await TakeAsync(volumes, node, reason, stop: false, cancellation);
     }
 
     /// <summary>Stops all users at once, because the first ones would otherwise wait for the last.</summary>

@@ -54,6 +54,22 @@ internal static class VolumeLookup
             $"volume {volume.Name} is not on node {wanted.Hostname}; it is on {Nodes(state, volume.Copies)}");
     }
 
+    /// <summary>Like <see cref="Copy"/>, but it also finds the files that all nodes reach.</summary>
+    public static (Volume Volume, VolumeCopy Copy, Node Node) Files(ClusterState state, string name, string node) =>
+        FindShared(state, name, node) ?? Copy(state, name, node);
+
+    /// <summary>Returns null if the files are not shared, or if the named node has files of its own.</summary>
+    public static (Volume Volume, VolumeCopy Copy, Node Node)? FindShared(ClusterState state, string name, string node)
+    {
+        var named = state.Nodes.Values.FirstOrDefault(each => each.Id == node || each.Hostname == node);
+        if (SharedData.Find(state, NameOf(state, name)) is not { Copies: [var shared] } volume
+            || !SharedData.IsSeenBy(state, volume.Name, named?.Id ?? ""))
+            return null;
+        return state.Nodes.GetValueOrDefault(shared.NodeId) is { Status: NodeStatus.NodeReady } reader
+            ? (volume, shared, reader)
+            : throw Refusals.Precondition($"no node that reaches volume {volume.Name} is ready");
+    }
+
     public static StandbyGroup Group(ClusterState state, string name) =>
         StandbyGroups.Find(state, Volume(state, name).Name)
         ?? throw Refusals.Precondition($"volume {NameOf(name)} has no x-orc-standby; see docs/guides/standby.md");

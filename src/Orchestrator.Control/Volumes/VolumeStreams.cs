@@ -49,7 +49,8 @@ internal sealed class VolumeStreams(AgentStreams streams)
     {
         try
         {
-            return await streams.OpenAsync(node.Id, new OpenStream { Volume = call }, cancellation);
+            var request = new OpenStream { Volume = VolumeAccess.AddTo(call, streams.State, node) };
+            return await streams.OpenAsync(node.Id, request, cancellation);
         }
         catch (AgentUnreachableException)
         {

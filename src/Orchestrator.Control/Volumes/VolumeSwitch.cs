@@ -37,7 +37,7 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
         var parts = all.Select(incoming => new SwitchPart(incoming, transfer)
         {
             IsUsed = stops && incoming.Place.Replaces?.Status != NodeStatus.NodeDown,
-            PathBytes = all.Where(other => other.Place.IsPath && other.Place.Node.Id == incoming.Place.Node.Id)
+            PathBytes = all.Where(other => other.Place.ArrivesInside && other.Place.Node.Id == incoming.Place.Node.Id)
                 .Sum(other => other.NeededBytes),
         }).ToList();
         List<HeldCopy> held =
@@ -54,11 +54,11 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
         // A later leader may have made the change, and the received files would then be the volumes themselves.
         catch when (!work.Lost.IsCancellationRequested)
         {
-            await TellAsync(parts, VolumeVerb.VolumeDecline);
+            await TellAsync(parts.FindAll(MayMount), VolumeVerb.VolumeDecline);
             throw;
         }
         // If a node misses this, it takes the files when the first replica starts.
-        await TellAsync(parts, VolumeVerb.VolumeSettle);
+        await TellAsync(parts.FindAll(part => !part.Place.IsReached), VolumeVerb.VolumeSettle);
         return await Task.WhenAll(parts.Select(part => part.FinishAsync()));
     }
 
@@ -75,7 +75,8 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
     private async Task CheckRoomAsync(IReadOnlyList<IncomingVolume> all, CancellationToken cancellation)
     {
         var taken = new List<(string NodeId, VolumePlace Found, long Bytes)>();
-        foreach (var (place, bytes) in all.Where(each => each.NeededBytes > 0).Select(e => (e.Place, e.NeededBytes)))
+        var measured = all.Where(each => each is { NeededBytes: > 0, Place.IsReached: false });
+        foreach (var (place, bytes) in measured.Select(each => (each.Place, each.NeededBytes)))
         {
             var found = await _streams.LocateAsync(place.Node, place.Volume, cancellation);
             var beside = taken.Where(other => other.NodeId == place.Node.Id && other.Found.Disk == found.Disk);
@@ -105,6 +106,8 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
                 throw Refusals.Precondition($"volume {changed.Volume} was moved or restored meanwhile; try again");
             await ForEachAsync(parts, part => part.FinishAsync(), cancellation);
             await Task.WhenAll(parts.Select(part => RefuseUsedAsync(part.Place, cancellation)));
+            foreach (var part in parts.Where(part => part.Place.IsReached))
+                await _streams.AskAsync(part.Place.Node, CallOf(part, VolumeVerb.VolumeSettle), work.Lost);
             await holds.EndAsync(
             [
                 .. parts.Select(part => part.Place.Switch(part.Arrival)), .. AlsoChanged, .. AlsoHeld.Select(Release),
@@ -120,7 +123,7 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
     // The volumes come first, because a path can do without room on the agent's disk.
     private Task ForEachAsync(List<SwitchPart> parts, Func<SwitchPart, Task> step, CancellationToken cancellation) =>
         Parallel.ForEachAsync(
-            parts.OrderBy(part => part.Place.IsPath),
+            parts.OrderBy(part => part.Place.ArrivesInside),
             new ParallelOptions
             {
                 MaxDegreeOfParallelism = IsParallel ? parts.Count : 1, CancellationToken = cancellation,
@@ -132,10 +135,14 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
         place.Node, new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeMeasure, Unused = true },
         cancellation);
 
-    private Task<string?[]> TellAsync(List<SwitchPart> parts, VolumeVerb verb) => Task.WhenAll(
-        from part in parts
-        let call = new VolumeCall { Name = part.Place.Volume, Verb = verb, Arrival = part.Arrival }
-        select _streams.TryAskAsync(part.Place.Node, call));
+    private Task<string?[]> TellAsync(List<SwitchPart> parts, VolumeVerb verb) =>
+        Task.WhenAll(parts.Select(part => _streams.TryAskAsync(part.Place.Node, CallOf(part, verb))));
+
+    // The hold has ended, so another node may have mounted a shared device.
+    private bool MayMount(SwitchPart part) => !SharedData.IsExclusive(State, part.Place.Volume);
+
+    private static VolumeCall CallOf(SwitchPart part, VolumeVerb verb) =>
+        new VolumeCall { Name = part.Place.Volume, Verb = verb, Arrival = part.Arrival };
 
     private static VolumeCopy? CopyOf(ClusterState state, HeldCopy copy) =>
         state.Volumes.GetValueOrDefault(copy.Volume)?.On(copy.Node.Id);

@@ -28,7 +28,7 @@ public sealed class KnownFiles(IReadOnlySet<UInt128> keys, DateTimeOffset quietS
     /// <summary>Lists a directory that is read without a copy.</summary>
     internal TreeListing ListInPlace(string directory)
     {
-        DurableFile.FlushFileSystem(directory);
+        DurableFile.FlushFileSystem(WholeTree.Split(directory).Directory);
         // Programs of the machine may use the path of a bind mount.
         return List(TreeIndex.Read(directory)) with { MayLackFiles = true };
     }

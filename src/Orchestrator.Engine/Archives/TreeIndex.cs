@@ -23,10 +23,13 @@ internal sealed class TreeIndex
     private readonly OrderedDictionary<string, FileMark> _files = new(StringComparer.Ordinal);
     private readonly List<long> _allocatedBytes = [];
 
-    private TreeIndex(ByteDirectory root)
+    private TreeIndex(ByteDirectory root, string? onlyName)
     {
         Add(Root, MarkOf(root.Status("."u8)!.Value), allocatedBytes: 0);
-        Add(root, "");
+        if (onlyName is null)
+            Add(root, "");
+        else if (root.Status(ByteName.ToBytes(onlyName)) is { Kind: FileKind.Regular } status)
+            Add(onlyName, MarkOf(status), (long)status.AllocatedBytes);
     }
 
     private TreeIndex(TreeIndex all, Func<int, bool> keeps)
@@ -47,8 +50,9 @@ internal sealed class TreeIndex
     /// <exception cref="IOException">A path is too long.</exception>
     public static TreeIndex Read(string path)
     {
-        using var root = WholeTree.Open(path);
-        return new(root);
+        var (directory, onlyName) = WholeTree.Split(path);
+        using var root = WholeTree.Open(directory);
+        return new(root, onlyName);
     }
 
     /// <summary>The disk space that the files take.</summary>

@@ -55,7 +55,7 @@ public sealed class TreePasses : IDisposable
         // updates the file's time only if the page was flushed before. Without this, the next pass would miss such a
         // write.
         if (!isLast)
-            DurableFile.FlushFileSystem(_path);
+            DurableFile.FlushFileSystem(WholeTree.Split(_path).Directory);
         _sent = now;
         return gone;
     }

@@ -24,13 +24,19 @@ internal static class WholeTree
     /// <summary>Opens a directory. Its path may be a link, as that of a bind mount often is.</summary>
     public static ByteDirectory Open(string path) => ByteDirectory.Open(path + "/.");
 
+    /// <summary>A single file is read as a directory that has only this file.</summary>
+    /// <returns>The directory to read, and the name of the file if the path is no directory.</returns>
+    public static (string Directory, string? OnlyName) Split(string path) =>
+        File.Exists(path) && FileSystem.RealPath(path) is var real
+            ? (Path.GetDirectoryName(real)!, Path.GetFileName(real)) : (path, null);
+
     /// <summary>Runs work that blocks on a stream, without occupying a thread of the pool.</summary>
     public static Task<T> RunAsync<T>(Func<T> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <exception cref="ContainerException">A file cannot be read.</exception>
     public static Task<TreeSum> PackAsync(string path, Stream output, CancellationToken cancellation) =>
-        PackAsync(path, output, (packer, directory) => packer.AddDirectory(directory, "."), cancellation);
+        PackAsync(path, output, (packer, directory) => AddAll(packer, directory, Split(path).OnlyName), cancellation);
 
     /// <summary>Writes a tar with the entries that <paramref name="add"/> takes from the directory.</summary>
     public static Task<TreeSum> PackAsync(
@@ -43,7 +49,7 @@ internal static class WholeTree
         {
             var tar = new TarWriter(hashed);
             var packer = new TreePacker(tar, cancellation) { IsWhole = true };
-            using (var directory = Open(path))
+            using (var directory = Open(Split(path).Directory))
                 add(packer, directory);
             tar.Finish();
             return new TreeSum(packer.Entries, packer.Bytes, Convert.ToHexStringLower(sha.GetHashAndReset()));
@@ -53,6 +59,17 @@ internal static class WholeTree
             throw new ContainerException($"{path} cannot be read whole: {e.Message}", e);
         }
     });
+
+    private static void AddAll(TreePacker packer, ByteDirectory directory, string? onlyName)
+    {
+        if (onlyName is null)
+        {
+            packer.AddDirectory(directory, TreeIndex.Root);
+            return;
+        }
+        packer.AddDirectoryItself(directory, TreeIndex.Root);
+        TryAdd(packer, directory, onlyName, FileKind.Regular);
+    }
 
     /// <summary>Adds one file of an index, or a directory without its content.</summary>
     /// <returns>False if the path is gone, or has become another kind of file.</returns>

@@ -23,7 +23,7 @@ public sealed class FilesAhead
     /// <returns>Null if no file is worth reading.</returns>
     public static FilesAhead? TryList(string directory, KnownFiles known, DiskRoom free, DateTimeOffset now)
     {
-        DurableFile.FlushFileSystem(directory);
+        DurableFile.FlushFileSystem(WholeTree.Split(directory).Directory);
         var index = TreeIndex.Read(directory);
         var files = known.List(index).Files.Where(file => file.Key != 0)
             .Select(file => (File: file, Mark: index[file.Path]));

@@ -62,7 +62,7 @@ internal sealed class LocalCopy : IDisposable
     /// <exception cref="ContainerException">The copy may lack files, because of a change to its source.</exception>
     public void CheckComplete()
     {
-        if (IsLive && (_volumes.PathOf(Name) != Source || !Directory.Exists(Source)))
+        if (IsLive && (_volumes.PathOf(Name) != Source || !Path.Exists(Source)))
             throw new ContainerException($"the files of volume {Name} were moved during the copy");
         if (IsLive && IsClone && _volumes.SubvolumesIn(Name) is not [])
             throw new ContainerException($"volume {Name} got a btrfs subvolume during the copy; try again");

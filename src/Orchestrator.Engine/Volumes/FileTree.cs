@@ -22,8 +22,9 @@ public static class FileTree
     /// <summary>Copies a file or directory that no program changes, with its owners and modes.</summary>
     public static void Copy(string source, string target) => Copy(new LayerView([source]), "/", source, target);
 
-    /// <summary>Returns the total size of the files in a directory.</summary>
-    public static long SizeBytes(string directory) => !Directory.Exists(directory) ? 0
+    /// <summary>Returns the total size of the files in a directory, or that of a single file.</summary>
+    public static long SizeBytes(string directory) =>
+        !Directory.Exists(directory) ? (long)(FileSystem.Status(directory)?.Size ?? 0)
         : Directory.EnumerateFiles(directory, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = true })
             .Sum(f => (long)(FileSystem.Status(f)?.Size ?? 0));
 

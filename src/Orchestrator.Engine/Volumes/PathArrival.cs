@@ -22,6 +22,8 @@ public sealed class PathArrival(string path, string id)
     /// <summary>The directory that has the former files after <see cref="Replace"/>.</summary>
     internal string OldFiles => Path.Combine(Place, Old);
 
+    internal string NewFiles => Path.Combine(Place, New);
+
     private string Place => Path.Combine(path, Prefix + id + Complete);
 
     /// <summary>Returns whether the path is a directory without files of a user.</summary>
@@ -32,7 +34,7 @@ public sealed class PathArrival(string path, string id)
     /// <exception cref="ContainerException">They could not.</exception>
     public static void Check(string path)
     {
-        var nearest = FindNearest(path);
+        var nearest = FindNearest(File.Exists(path) ? Path.GetDirectoryName(path)! : path);
         if (!Directory.Exists(nearest))
             throw new ContainerException($"{path} cannot be made, because {nearest} is no directory");
         if (Mounts.Containing(FileSystem.RealPath(nearest)).Options.Split(',').Contains("ro"))
@@ -46,7 +48,14 @@ public sealed class PathArrival(string path, string id)
 
     public void Delete() => FileTree.DeleteLeftover(Place);
 
-    internal void LeaveOldFiles() => DurableFile.Rename(OldFiles, Path.Combine(path, $"{Prefix}{id}.{Old}"));
+    /// <summary>Ends an arrival whose files are in place. The former ones stay here if the trash cannot take them.
+    /// </summary>
+    internal void End(ReplacedStore? trash, string volume, DataStamp? stamp)
+    {
+        if (trash?.KeepFiles(OldFiles, volume, "other files have arrived", stamp) == false)
+            DurableFile.Rename(OldFiles, Path.Combine(path, $"{Prefix}{id}.{Old}"));
+        Delete();
+    }
 
     internal static void DeleteUnfinished(string path)
     {
@@ -58,12 +67,17 @@ public sealed class PathArrival(string path, string id)
                 directory.Remove(Encoding.UTF8.GetBytes(name));
     }
 
-    internal async Task<T> FillAsync<T>(Func<string, Task<T>> fill)
+    internal Task<T> FillAsync<T>(Func<string, Task<T>> fill)
     {
         // The files keep their modes, but on their former machine a parent may have kept other users out.
         DeliveredPaths.MakeParent(path);
         Directory.CreateDirectory(path);
         RefuseInnerMounts(path);
+        return ReceiveAsync(fill);
+    }
+
+    internal async Task<T> ReceiveAsync<T>(Func<string, Task<T>> fill)
+    {
         var unfinished = Path.Combine(path, Prefix + id + s_process + Unfinished);
         try
         {
@@ -83,7 +97,7 @@ public sealed class PathArrival(string path, string id)
     internal void Replace()
     {
         using var target = WholeTree.Open(path);
-        using var fresh = ByteDirectory.Open(Path.Combine(Place, New));
+        using var fresh = ByteDirectory.Open(NewFiles);
         if (!File.Exists(Path.Combine(Place, Emptied)))
         {
             using var old = ByteDirectory.Open(Directory.CreateDirectory(OldFiles).FullName);

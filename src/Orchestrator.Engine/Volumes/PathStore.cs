@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
@@ -15,6 +16,7 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
     private const int MaxBareDirectories = 100;
 
     private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<(string Path, string Arrival), bool> _expectedFiles = [];
 
     public IReadOnlyList<PathRecord> All => !Directory.Exists(records) ? []
         : [.. Directory.EnumerateFiles(records, "*.json").Select(PathRecord.Load).OfType<PathRecord>()];
@@ -42,20 +44,9 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
     /// <exception cref="ContainerException">The data is missing.</exception>
     public void Settle(string path, string arrival)
     {
-        lock (_lock)
-            if (arrival.Length > 0 && new PathArrival(path, arrival) is { IsComplete: true } arrived)
-            {
-                var known = Find(path);
-                if (known?.Arrival != arrival)
-                    arrived.Replace();
-                // The paths inside have got other files, too.
-                foreach (var inner in All.Where(r => r.Path.StartsWith(path + "/", StringComparison.Ordinal)))
-                    Save(inner with { Stamp = null });
-                Save(new(path, InodeOf(path), known?.CreatedAtUnixMs ?? Now, arrival));
-                if (replaced?.KeepFiles(arrived.OldFiles, path, "other files have arrived", known?.Stamp) == false)
-                    arrived.LeaveOldFiles();
-                arrived.Delete();
-            }
+        if (arrival.Length > 0)
+            lock (_lock)
+                Complete(path, arrival);
         if (!Path.Exists(path) || ((PathArrival.IsEmpty(path) || IsBareMountPoint(path)) && !IsKnown(path)))
             throw new ContainerException(
                 $"the data of {path} should be on this machine, but it is missing, perhaps because a disk is not "
@@ -73,28 +64,54 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
         }
     }
 
+    /// <summary>Says that an arrival brings a single file, which this machine may not have yet.</summary>
+    public void ExpectFile(string path, string arrival) => _expectedFiles[(path, arrival)] = true;
+
     /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>
     public Task<T> TakeAsync<T>(string path, string arrival, Func<string, Task<T>> fill)
     {
+        var isFile = _expectedFiles.TryRemove((path, arrival), out _) || File.Exists(path);
         replaced?.CheckRoomFor(path);
         lock (_lock)
             if (Find(path) is null)
                 Save(new(path, 0, Now));
-        return new PathArrival(path, arrival).FillAsync(fill);
+        return isFile ? new FileArrival(path, arrival).FillAsync(fill) : new PathArrival(path, arrival).FillAsync(fill);
     }
 
-    public void Decline(string path, string arrival) => new PathArrival(path, arrival).Delete();
+    public void Decline(string path, string arrival)
+    {
+        new PathArrival(path, arrival).Delete();
+        new FileArrival(path, arrival).Beside.Delete();
+    }
 
     internal void RemoveLeftovers()
     {
         foreach (var record in All)
-            PathArrival.DeleteUnfinished(record.Path);
+            PathArrival.DeleteUnfinished(
+                Directory.Exists(record.Path) ? record.Path : Path.GetDirectoryName(record.Path)!);
     }
 
     internal void Forget(string path)
     {
         if (File.Exists(FileOf(path)))
             DurableFile.Delete(FileOf(path));
+    }
+
+    private void Complete(string path, string arrival)
+    {
+        var (file, directory) = (new FileArrival(path, arrival), new PathArrival(path, arrival));
+        if (!file.IsComplete && !directory.IsComplete)
+            return;
+        var known = Find(path);
+        if (file.IsComplete)
+            file.Replace();
+        else if (known?.Arrival != arrival)
+            directory.Replace();
+        // The paths inside have got other files, too.
+        foreach (var inner in All.Where(r => r.Path.StartsWith(path + "/", StringComparison.Ordinal)))
+            Save(inner with { Stamp = null });
+        Save(new(path, InodeOf(path), known?.CreatedAtUnixMs ?? Now, arrival));
+        (file.IsComplete ? file.Beside : directory).End(replaced, path, known?.Stamp);
     }
 
     // A start without the disk leaves empty directories below its mount point, for example with Docker.

@@ -71,7 +71,8 @@ public sealed partial class VolumeStore
         }
     }
 
-    private IVolumePlace PlaceOf(string name) => PathStore.IsPath(name) ? Paths : new OwnPlace(this);
+    private IVolumePlace PlaceOf(string name) =>
+        IsReached(name) ? new ReachedPlace(this) : PathStore.IsPath(name) ? Paths : new OwnPlace(this);
 
     private async Task<TreeSum> TakeAsync(string name, string arrival, Func<string, Task<TreeSum>> fill)
     {
@@ -98,7 +99,8 @@ public sealed partial class VolumeStore
     public DiskRoom Free => DiskRoom.FreeAt(root);
 
     /// <summary>Returns the free space on the disk that has the volume, or would get it.</summary>
-    public DiskRoom FreeFor(string name) => !PathStore.IsPath(name) ? Free
+    public DiskRoom FreeFor(string name) =>
+        !PathStore.IsPath(name) ? IsReached(name) ? DiskRoom.FreeAt(PathOf(name)) : Free
         : Directory.Exists(name) ? DiskRoom.FreeAt(name) : FreeFor(Path.GetDirectoryName(name)!);
 
     /// <summary>Identifies the file system whose room <see cref="FreeFor"/> returns.</summary>

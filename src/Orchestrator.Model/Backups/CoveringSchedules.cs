@@ -18,8 +18,9 @@ public static class CoveringSchedules
         var ended = cluster.VolumeSchedules.Where(each => each.OfCluster && HasEnded(state, saved, each, nowMs))
             .Select(each => new VolumeSchedule { Volume = each.Volume, Node = each.Node, OfCluster = true });
         var wanted = (from data in saved.Copies
-                      where data is { Exemption: BackupGap.None, Copy.RemovedNode: "" }
+                      where data is { Exemption: BackupGap.None, Copy.RemovedNode: "" } && !data.IsDone
                       where data.Schedule is null or { OfCluster: true }
+                      orderby data.IsUnused
                       let schedule = ScheduleFor(cluster, saved, data, secrets)
                       where !HasSettingsOf(data.Schedule, schedule)
                       select schedule).ToLookup(each => VolumeSchedules.Find(cluster, each.Volume, each.Node) is null);

@@ -28,6 +28,15 @@ public static class DataBackups
         ];
     }
 
+    /// <summary>Returns whether the data should have a backup, because nobody has declared it dispensable.</summary>
+    public static bool IsWanted(DataBackup data) =>
+        data.Gap is BackupGap.None or BackupGap.Unscheduled or BackupGap.Placeholder;
+
+    /// <summary>Only the cluster is saved by hand. Other data without a schedule has at most an outdated backup.
+    /// </summary>
+    public static bool IsSaved(DataBackup data) =>
+        data.NewestMs > 0 && (data.Gap == BackupGap.None || data.Kind == SavedKind.Cluster);
+
     public static string NameOf(DataBackup data) => data.Kind switch
     {
         SavedKind.Cluster => "the cluster",
@@ -40,20 +49,18 @@ public static class DataBackups
     {
         BackupGap.None => "",
         BackupGap.LeftOut => "x-orc-backup leaves it out",
-        BackupGap.SingleFile => "it is a single file, and only directories are saved",
         BackupGap.Preview => "it belongs to a preview",
-        BackupGap.Unused => "no service uses it",
-        BackupGap.Shared => "all nodes share it, so save it on its file server",
-        BackupGap.BlockDevice => "it is a block device; mount its directory by its path instead",
         BackupGap.Ephemeral => "it is ephemeral",
-        BackupGap.Placeholder => "its name differs for each node or replica",
+        BackupGap.Placeholder => "each node or replica has its own; give it one name for all",
         _ => "it has no schedule",
     };
 
     private static DataBackup Of(DataCopy data, BackupPlan? plan, SavedData saved) => new DataBackup
     {
         Kind = SavedKind.Volume, Name = data.Name, Stack = data.Volume.Stack, LaterMs = LaterMsOf(data, saved),
-        NewestMs = data.Schedule?.Record.Done?.AtMs ?? 0, Error = data.Schedule?.Record.Failed?.Error ?? "",
+        NewestMs = data.Schedule?.Record.Done?.AtMs ?? 0, IsUnused = data.IsUnused,
+        // No later backup would ever clear the failure of a schedule that rests.
+        Error = data.Schedule is { Record.Failed: { } failed } schedule && !saved.Rests(schedule) ? failed.Error : "",
         Gap = data.Schedule is { OfCluster: false } ? BackupGap.None
             : data.Exemption != BackupGap.None ? data.Exemption
             : data.Schedule is not null && plan is { Everything: true } ? BackupGap.None : BackupGap.Unscheduled,

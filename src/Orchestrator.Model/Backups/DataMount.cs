@@ -33,6 +33,5 @@ internal sealed record DataMount(Service Service, int Slot, bool Writes, bool Is
         where service is { Removing: false }
         from data in MountedData.Of(service.Stack, service.Spec, user.Slot)
         where data.Volume == volume
-        select new DataMount(service, user.Slot, data.IsWritable, service.Spec.Container.Mounts.Any(
-            mount => mount.NoBackup && DataPaths.Normalize(mount.Target) == data.Target));
+        select new DataMount(service, user.Slot, data.IsWritable, MountedData.IsLeftOut(service.Spec, data.Target));
 }

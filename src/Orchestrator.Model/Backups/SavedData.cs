@@ -15,12 +15,16 @@ public sealed class SavedData
     {
         var known = state.Cluster?.VolumeSchedules ?? [];
         (_state, _schedules) = (state, (asked is null ? known : known.Prepend(asked)).ToLookup(each => each.Volume));
-        var all = state.Volumes.Values.SelectMany(CopiesOf).ToList();
-        var paths = all.Where(data => DataPaths.IsPath(data.Volume.Name)).ToLookup(data => data.Copy.NodeId);
+        var shared = SharedData.All(state).ToDictionary(volume => volume.Name);
+        var all = state.Volumes.Values.SelectMany(CopiesOf)
+            .Where(data => !shared.ContainsKey(data.Volume.Name)
+                || !SharedData.IsSeenBy(state, data.Volume.Name, data.Copy.NodeId))
+            .Concat(shared.Values.Select(CopyOf)).ToList();
+        var paths = all.Where(data => DataPaths.IsPath(data.Volume.Name)).ToLookup(DiskOf);
         Copies =
         [
             .. from data in all
-               let near = DataPaths.IsPath(data.Volume.Name) ? paths[data.Copy.NodeId] : []
+               let near = DataPaths.IsPath(data.Volume.Name) ? paths[DiskOf(data)] : []
                where !near.Any(outer => Contains(outer, data))
                let inner = near.Where(each => Contains(data, each)).SelectMany(each => each.Mounts)
                select data with { Mounts = [.. data.Mounts, .. inner] },
@@ -56,6 +60,14 @@ public sealed class SavedData
         data is { Schedule: null } or { Stack: "" } ? []
         : Copies.Where(other => other != data && other.Stack == data.Stack && HasTimesOf(other, data));
 
+    /// <summary>Returns the other data of the stack that should return to the same moment as that of a schedule.
+    /// </summary>
+    public IEnumerable<DataCopy> RestoredWith(VolumeSchedule schedule) =>
+        Find(schedule) is not { Stack.Length: > 0, IsUnused: false } data ? []
+        : Copies.Where(other => other != data && other.Stack == data.Stack && !schedule.Stop
+            && other is { IsUnused: false, Exemption: BackupGap.None, Schedule: { Stop: false } its }
+            && its.Record.Plan.Schedule == schedule.Record.Plan.Schedule);
+
     /// <summary>Returns the data of the same writers that a backup of this schedule does not include.</summary>
     public List<DataCopy> ApartFrom(VolumeSchedule schedule) => Find(schedule) is not { } data ? []
         : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
@@ -69,11 +81,12 @@ public sealed class SavedData
     /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
     public bool Rests(VolumeSchedule schedule)
     {
-        var (cluster, stack) = (_state.Cluster!, _state.Volumes.GetValueOrDefault(schedule.Volume)?.Stack ?? "");
-        if (cluster.IsDrill || cluster.WaitingStacks.Contains(stack))
+        var (cluster, data) = (_state.Cluster!, Find(schedule));
+        var volume = _state.Volumes.GetValueOrDefault(schedule.Volume) ?? data?.Volume;
+        if (cluster.IsDrill || cluster.WaitingStacks.Contains(volume?.Stack ?? ""))
             return true;
         return schedule.OfCluster && (cluster.Backups?.Plan is not { Everything: true }
-            || Find(schedule) is not { Exemption: BackupGap.None, Copy.RemovedNode: "" });
+            || data is not { Exemption: BackupGap.None, IsDone: false, Copy.RemovedNode: "" });
     }
 
     /// <summary>Returns whether the data has a writer that did not run yet in an earlier state.</summary>
@@ -91,20 +104,34 @@ public sealed class SavedData
         && (outer is { Schedule.OfCluster: false } or { Schedule: not null, IsLeftOut: false }
             || (outer.Exemption == BackupGap.None && inner.Schedule is not { OfCluster: false }));
 
+    private static string DiskOf(DataCopy data) => data.IsShared ? "" : data.Copy.NodeId;
+
+    private DataCopy CopyOf(Volume shared) => new DataCopy(shared, shared.Copies[0], "")
+    {
+        Schedule = _schedules[shared.Name].OrderBy(each => each.OfCluster)
+            .FirstOrDefault(each => each.Node.Length == 0 || !each.OfCluster),
+        Mounts = [.. DataMount.Of(_state, shared.Name, shared.Copies[0])],
+    };
+
     private IEnumerable<DataCopy> CopiesOf(Volume volume)
     {
         var used = volume.Copies.Where(copy => !copy.LeftBehind).ToList();
-        foreach (var copy in used.Where(copy => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile
+        foreach (var copy in used.Where(copy => copy.IsOnlyHere()
             || (copy.Kind == PathKind.PathUnchangedFile && !DataPaths.IsPath(volume.Name))))
         {
             var hostname = _state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? copy.RemovedNode;
             var schedule = _schedules[volume.Name].OrderBy(each => each.OfCluster)
                 .FirstOrDefault(each => each.Node == hostname || (each.Node.Length == 0 && used.Count == 1));
-            if (copy.CopiedTo.Length == 0 && (copy.Filled || copy.Doubtful || schedule is not null))
-                yield return new DataCopy(volume, copy, hostname)
-                {
-                    Schedule = schedule, Mounts = [.. DataMount.Of(_state, volume.Name, copy)],
-                };
+            var data = new DataCopy(volume, copy, hostname)
+            {
+                Schedule = schedule, Mounts = [.. DataMount.Of(_state, volume.Name, copy)],
+            };
+            if (copy.CopiedTo.Length == 0 && (schedule is not null || HasFiles(data)))
+                yield return data;
         }
     }
+
+    // Only a service tells how to mount a device. An anonymous volume without a slot has had a successor.
+    private static bool HasFiles(DataCopy data) => (data.Copy.Filled || data.Copy.Doubtful) && !(data.IsUnused
+        && (data.Copy.Kind is PathKind.PathDevice or PathKind.PathUnchangedFile || data.Volume.IsStale(data.Copy)));
 }

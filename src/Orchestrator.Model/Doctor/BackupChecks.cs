@@ -16,11 +16,9 @@ public static class BackupChecks
     private const long HourMs = 3_600_000, DayMs = 24 * HourMs, ByHandMs = 7 * DayMs;
 
     private const string Remedy =
-        "orc cluster backup schedule PLACE --all makes backups regularly; see docs/operating/backup.md";
+        "orc cluster backup schedule PLACE makes backups regularly; see docs/operating/backup.md";
 
-    private const string OfVolumes = "schedule them again with --all; see docs/operating/backup.md",
-        NoVolumes = "no volume has scheduled backups, and those of the cluster contain no volumes",
-        Retries = "correct the problem; the cluster tries again every ten minutes",
+    private const string Retries = "correct the problem; the cluster tries again every ten minutes",
         Correct = "correct the problem; the next backup is made at its regular time",
         LookIntoLog = "look into the log of the leading server";
 
@@ -40,15 +38,25 @@ public static class BackupChecks
             {
                 About = s.Volume, Stack = state.Volumes.GetValueOrDefault(s.Volume)?.Stack ?? "",
             }),
-            .. cluster.Backups?.Plan is { Everything: true } ? OfUncovered(cluster, saved.Value) : [],
-            .. HasForgottenVolumes(state, cluster, nowMs)
-                ? [new(Finding(NoVolumes, OfVolumes)) { Part = "volumes" }]
-                : Array.Empty<Finding>(),
+            .. cluster.Backups?.Plan is { } plan ? OfUncovered(state, plan, saved.Value, nowMs) : [],
         ];
     }
 
     /// <summary>Names the servers that could neither make nor restore the scheduled backups as the leader.</summary>
     public static IEnumerable<Finding> OfServers(Cluster cluster, IEnumerable<ExaminedServer> servers) =>
+        OfRestic(cluster, servers).Concat(OfPlaces(servers));
+
+    private static IEnumerable<Finding> OfPlaces(IEnumerable<ExaminedServer> servers) =>
+        from server in servers
+        from problem in server.Facts?.PlaceProblems ?? []
+        select new Finding
+        {
+            Machine = server.Member.Hostname, Subject = "backup", Part = "place",
+            Problem = $"backups and restores fail while this server leads: {problem}",
+            Remedy = "give each server the same destination; see docs/operating/backup.md",
+        };
+
+    private static IEnumerable<Finding> OfRestic(Cluster cluster, IEnumerable<ExaminedServer> servers) =>
         from server in servers
         where server.Facts is { LacksRestic: true } or { OutdatedRestic.Length: > 0 }
             && cluster.VolumeSchedules.Any(s => s.Incremental)
@@ -60,27 +68,30 @@ public static class BackupChecks
             Remedy = ResticRemedy,
         };
 
-    // People who schedule the backups of the cluster may believe that these contain the volumes. Those who have
-    // scheduled some volume know better, and may have left out the others on purpose.
-    private static bool HasForgottenVolumes(ClusterState state, Cluster cluster, long nowMs) =>
-        cluster is { Backups.Plan.Everything: false, VolumeSchedules.Count: 0 }
-        && state.Volumes.Values.Where(v => !PreviewNames.IsPreview(v.Stack))
-            .Any(v => v.Copies.Any(c => c.Users.Count > 0 && nowMs - c.CreatedMs > DayMs));
+    // A user who has scheduled backups must hear of each exception that no key has made.
+    private static IEnumerable<Finding> OfUncovered(ClusterState state, BackupPlan plan, SavedData saved, long nowMs)
+    {
+        var open = saved.Copies.Where(data => data is { Schedule: null, Exemption: BackupGap.None, IsUnused: false });
+        if (!plan.Everything)
+            return open.Where(data => nowMs - data.Copy.CreatedMs > DayMs).Select(data => Uncovered(
+                data.Name, data.Volume.Stack, "the schedule saves only the cluster's state",
+                "run orc cluster backup schedule PLACE again"));
+        return
+        [
+            .. open.Where(_ => state.Cluster!.VolumeSchedules.Count >= VolumeSchedules.Most).Select(data => Uncovered(
+                data.Name, data.Volume.Stack, $"{VolumeSchedules.Most} schedules are the limit", "end old schedules")),
+            .. UnrecordedData.Of(state).Where(data => DataBackups.IsWanted(data) && !PreviewNames.IsPreview(data.Stack))
+                .Select(data => Uncovered(
+                    data.Name, data.Stack, "each node or replica has its own", "mount one name in all of them")),
+        ];
+    }
 
-    // A user who has asked for backups of everything must hear of each exception that the user has not made.
-    private static IEnumerable<Finding> OfUncovered(Cluster cluster, SavedData saved) =>
-        from data in saved.Copies
-        let isFile = data.Exemption == BackupGap.SingleFile
-        where data.Schedule is null && (isFile
-            || (data.Exemption == BackupGap.None && cluster.VolumeSchedules.Count >= VolumeSchedules.Most))
-        let reason = isFile ? DataBackups.Describe(data.Exemption) : $"{VolumeSchedules.Most} schedules are the limit"
-        select new Finding
-        {
-            Subject = "backup", Part = "uncovered", About = data.Volume.Name, Stack = data.Volume.Stack,
-            Problem = $"{data.Name} gets no backups, because {reason}",
-            Remedy = $"{(isFile ? "mount its directory instead" : "end old schedules")}, or write x-orc-backup: false "
-                + "if these files may be lost",
-        };
+    private static Finding Uncovered(string name, string stack, string reason, string remedy) => new Finding
+    {
+        Subject = "backup", Part = "uncovered", About = name, Stack = stack,
+        Problem = $"{name} gets no backups, because {reason}",
+        Remedy = $"{remedy}, or write x-orc-backup: false if these files may be lost",
+    };
 
     private static IEnumerable<Finding> OfCheck(BackupRecord? record, string subject)
     {

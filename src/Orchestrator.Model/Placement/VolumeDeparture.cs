@@ -98,8 +98,6 @@ public sealed class VolumeDeparture
     private string? FindObstacle(DataUse use) => use.Copy.Kind switch
     {
         PathKind.PathDevice => $"{use.Volume.Name} is on a block device",
-        PathKind.PathChangedFile when DataPaths.IsPath(use.Volume.Name) && Volumes.Contains(use.Volume.Name) =>
-            $"{use.Volume.Name} is a single file",
         _ => DataRules.WhyNotStart(_state, use.Volume, use.Copy)?.Problem,
     };
 

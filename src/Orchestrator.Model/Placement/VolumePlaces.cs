@@ -38,7 +38,8 @@ internal sealed class VolumePlaces(ClusterState state)
     /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
     public bool Concern(Service service, ServiceSpec spec, int slot) =>
         VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
-        || HeldPaths(service, spec, slot).Any() || HeldData.Of(state, service.Stack, spec).Any();
+        || HeldPaths(service, spec, slot).Any() || HeldData.Of(state, service.Stack, spec).Any()
+        || SharedHolds.Of(state, service, spec, slot).Any();
 
     /// <summary>Returns a node for a replica with volumes, or the reason why there is none.</summary>
     public (IReadOnlyList<Node> Placed, Explanation? Why) Place(
@@ -105,6 +106,8 @@ internal sealed class VolumePlaces(ClusterState state)
             .Concat(HeldPaths(service, spec, slot)
                 .Select(held => new Filter(
                     $"must wait, because volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)))
+            .Concat(SharedHolds.Of(state, service, spec, slot).Select(hold => new Filter(
+                $"must wait, because volume {hold.Name} {hold.Reason}", c => c.Node.Id == hold.SparedNodeId)))
             .Concat(OfHolders(service, spec, slot, bound));
 
     // Files on a node tie a replica only if the replica may run on that node.
@@ -215,7 +218,10 @@ internal sealed class VolumePlaces(ClusterState state)
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceOn(
         Scheduler scheduler, Service service, ServiceSpec spec, int slot, Node node) =>
         HeldPaths(service, spec, slot).FirstOrDefault(held => held.Copy.NodeId == node.Id) is ({ } path, var copy)
-            ? ([], Explanation.NoNode($"volume {path} {copy.Held}")) : scheduler.PlaceOn(service.Id, spec, node);
+            ? ([], Explanation.NoNode($"volume {path} {copy.Held}"))
+        : SharedHolds.Of(state, service, spec, slot).FirstOrDefault(hold => hold.SparedNodeId != node.Id) is { } shared
+            ? ([], Explanation.NoNode($"volume {shared.Name} {shared.Reason}"))
+        : scheduler.PlaceOn(service.Id, spec, node);
 
     // The first volume of a group decides the node of all its services, so their needs count as far as possible.
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceFirst(
@@ -264,7 +270,7 @@ internal sealed class VolumePlaces(ClusterState state)
                 ? "; if all nodes have these files, mount the path itself with x-orc-shared"
                 : "; if all nodes have these files, add x-orc-shared";
         var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready))
-            ?? AdviceForFile(bound[0], refusals) ?? WayOut(bound[0], refusals);
+            ?? WayOut(bound[0], refusals);
         return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
 
@@ -308,13 +314,6 @@ internal sealed class VolumePlaces(ClusterState state)
         var from = RestoreAdvice.HasSeveral(volume) ? $" --node {HostnameOf(apart.Copies[0])}" : "";
         return $"; `orc volume move {volume.Name} {to}{from}` brings them together";
     }
-
-    // `orc volume move` copies only directories.
-    private static string? AdviceForFile(Bound bound, IReadOnlyList<Filter?> refusals) =>
-        bound.Copies[0].Kind == PathKind.PathChangedFile && DataPaths.IsPath(bound.Volume)
-        && refusals.Contains(Filter.NotDrained)
-            ? $"; activate the node, or copy the file to the others and run `orc volume rm --force {bound.Volume}`"
-            : null;
 
     private string WhereIs(Bound bound)
     {

@@ -87,7 +87,9 @@ public sealed record RestorePlan(ClusterState State, RestoreClusterRequest Reque
             .. new[] { each.Schedule }.OfType<VolumeSchedule>(),
             .. Request.AtMs > 0 ? histories.EndedOf(each.Volume.Name) : [],
         ];
-        var replaced = data.All.Where(each => Request.Replaces && Owns(each) && HistoriesOf(each).Count > 0);
+        // A drill reaches the file servers of production.
+        var replaced = data.All.Where(each => Request.Replaces && Owns(each) && HistoriesOf(each).Count > 0
+            && !(each.IsShared && State.Cluster!.IsDrill));
         var (chosen, placed, volumes) = (wanted.Union(replaced).ToList(), State, new List<PlannedVolume>());
         foreach (var each in chosen)
         {
@@ -97,7 +99,7 @@ public sealed record RestorePlan(ClusterState State, RestoreClusterRequest Reque
             {
                 IsLost = lost.Contains(each), Problem = problem, Set = $"{each.Volume.Name} {each.Copy.NodeId}",
             });
-            if (node is not null && node.Id != each.Copy.NodeId)
+            if (node is not null && node.Id != each.Copy.NodeId && !each.IsShared)
                 placed = Simulate(placed, Move(each, node), nowMs);
         }
         var kept = Request.Stack.Length > 0 ? data.All.Except(chosen).Except(lost) : [];

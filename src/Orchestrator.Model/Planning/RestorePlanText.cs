@@ -51,13 +51,15 @@ public sealed class RestorePlanText(RestorePlan plan)
     private string WhyKept(DataCopy data) =>
         !plan.Owns(data) ? $"it belongs to {(data.Stack.Length > 0 ? $"stack {data.Stack}" : "no stack")}"
         : !plan.Request.Replaces ? "it is not lost"
+        : data.IsShared && plan.State.Cluster!.IsDrill ? "production uses the same files"
         : plan.Request.AtMs > 0 ? "it has no backup from that time"
         : data.Exemption != BackupGap.None ? DataBackups.Describe(data.Exemption)
         : "it has no backup";
 
     private IEnumerable<string> ListStopped() => Restored.Where(volume => !volume.IsLost).Select(volume => volume.Data)
         .Concat(_switches.SelectMany(each => each.AlsoHeld))
-        .SelectMany(data => VolumeNames.Users(plan.State.ReplicasOn(data.Copy.NodeId), data.Volume.Name))
+        .SelectMany(data => data.IsShared ? SharedData.UsersOf(plan.State, data.Volume.Name)
+            : VolumeNames.Users(plan.State.ReplicasOn(data.Copy.NodeId), data.Volume.Name))
         .Select(replica => $"{replica.Stack}/{replica.Service}").Distinct().Order(StringComparer.Ordinal);
 
     private IEnumerable<string> ListProblems(bool mayFail) =>

@@ -17,7 +17,8 @@ public sealed class LostData(ClusterState state, string stack)
     public IEnumerable<DataCopy> Lost => All.Where(IsLost);
 
     /// <summary>The lost data that users have declared dispensable. Its services begin with empty volumes.</summary>
-    public IEnumerable<DataCopy> LeftOut => Lost.Where(data => data is { Schedule: null, IsLeftOut: true });
+    public IEnumerable<DataCopy> LeftOut =>
+        Lost.Where(data => data is { Schedule: null, IsLeftOut: true, IsUnused: false });
 
     /// <summary>The lost data that must come back before its services start, or that has backups.</summary>
     public IEnumerable<DataCopy> Wanted =>
@@ -26,13 +27,20 @@ public sealed class LostData(ClusterState state, string stack)
     /// <summary>Names the data that does not come from a backup. A machine may have it from an earlier drill.</summary>
     public IEnumerable<string> DescribeFound() =>
         from data in All
-        where !IsLost(data) && state.Cluster!.WaitingStacks.Contains(data.Volume.Stack)
+        where !IsLost(data) && !data.IsShared && state.Cluster!.WaitingStacks.Contains(data.Volume.Stack)
             && data.Copy.RestoreId != state.Cluster.RestoreId
         select $"volume {data.Name} keeps the files that {data.Hostname} had already; `orc cluster restore "
             + $"{data.Volume.Stack} --replace` takes its backup instead";
 
-    public IEnumerable<string> DescribeUnused() => Lost.Where(data => data is { Schedule: null, Mounts: [] })
-        .Select(data => $"volume {data.Name} is not restored; it has no backup, because no service used it");
+    public IEnumerable<string> DescribeUnused() => Lost.Where(data => data is { Schedule: null, IsUnused: true })
+        .Select(data => $"volume {data.Name} is not restored, because it has no backup; no service uses it");
+
+    public IEnumerable<string> DescribeShared() =>
+        from data in All
+        where data is { IsShared: true, Schedule: not null } && state.Cluster is { IsDrill: false } cluster
+            && cluster.WaitingStacks.Contains(data.Volume.Stack)
+        select $"volume {data.Name} keeps its files, because no node holds them; if they are lost too, run "
+            + $"`{BackupHistories.Advise(data.Volume.Stack, state.NowMs)}`";
 
     /// <summary>The stacks of which no data is missing.</summary>
     public List<string> Complete =>
@@ -83,8 +91,9 @@ public sealed class LostData(ClusterState state, string stack)
                 + $"up with `orc volume rm --force {data.Volume.PresentName()} --node {data.Copy.NodeId}`";
     }
 
-    private bool IsLost(DataCopy data) =>
-        data.Copy.IsMissing || state.Nodes.GetValueOrDefault(data.Copy.NodeId)?.Status != NodeStatus.NodeReady;
+    // A file server outlives the nodes, and has newer files than any backup.
+    private bool IsLost(DataCopy data) => !data.IsShared
+        && (data.Copy.IsMissing || state.Nodes.GetValueOrDefault(data.Copy.NodeId)?.Status != NodeStatus.NodeReady);
 
     // A stack can also read the directory of another one, and leaves no record then.
     private bool IsOf(Volume volume, VolumeCopy copy, string name) => volume.Stack == name

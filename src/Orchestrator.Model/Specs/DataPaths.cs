@@ -118,6 +118,9 @@ public static class DataPaths
     /// <summary>Returns the slot of a service that works together with this slot of another service.</summary>
     internal static int NearestSlot(ServiceSpec spec, int slot) => Math.Clamp(spec.Replicas, 1, Math.Max(1, slot));
 
+    internal static bool HasBlockDevice(MountSpec mount) =>
+        mount.DriverOptions.GetValueOrDefault("device") is ['/', not '/', ..];
+
     private static MountKind KindOfVolume(MountSpec mount)
     {
         if (mount.DriverOptions.GetValueOrDefault("type") == "tmpfs")
@@ -126,8 +129,7 @@ public static class DataPaths
             return mount.Ephemeral ? MountKind.Ephemeral : MountKind.Volume;
         if (DeviceOf(mount) is { } path)
             return MayHoldData(path) ? MountKind.BoundVolume : MountKind.OfMachine;
-        return mount.DriverOptions.GetValueOrDefault("device") is ['/', not '/', ..] && !mount.Shared
-            ? MountKind.BlockDevice : MountKind.RemoteVolume;
+        return HasBlockDevice(mount) && !mount.Shared ? MountKind.BlockDevice : MountKind.RemoteVolume;
     }
 
     private static IEnumerable<string> Paths(

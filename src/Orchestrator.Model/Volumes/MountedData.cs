@@ -20,6 +20,10 @@ internal sealed record MountedData(string Target, string Volume, string Detail, 
 
     public static string Describe(string volume) => $"{(DataPaths.IsPath(volume) ? "the path" : "volume")} {volume}";
 
+    /// <summary>Returns whether x-orc-backup leaves out the mount at this path of the container.</summary>
+    public static bool IsLeftOut(ServiceSpec spec, string target) =>
+        spec.Container.Mounts.Any(mount => mount.NoBackup && DataPaths.Normalize(mount.Target) == target);
+
     public string Describe() => Describe(Volume) + Detail;
 
     public bool HasFilesOf(MountedData other) => Volume == other.Volume && Detail == other.Detail;
@@ -29,8 +33,8 @@ internal sealed record MountedData(string Target, string Volume, string Detail, 
         DataPaths.IsPath(volume) ? DataPaths.IsPath(Volume) && DataPaths.Overlap(Volume, volume) : Volume == volume;
 
     private static string? VolumeOf(string stack, ServiceSpec spec, MountSpec mount, int slot) =>
-        DataPaths.Fill(DataPaths.RecordOf(mount), stack, spec, slot) ?? (mount.Type == MountType.Bind
-            ? DataPaths.Normalize(mount.Source) : VolumeNames.OfSlot(stack, spec, mount, slot));
+        SharedData.NameOf(stack, spec, mount, slot) is [_, ..] name ? name : mount.Type == MountType.Bind
+            ? DataPaths.Normalize(mount.Source) : VolumeNames.OfSlot(stack, spec, mount, slot);
 
     private static string DetailOf(MountSpec mount) =>
         (mount.KindOf() != MountKind.BoundVolume && mount.DriverOptions.TryGetValue("device", out var device)

@@ -13,6 +13,10 @@ internal static class UseRecords
             return;
         var user = draft.Edit(name).On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!;
         Set(user, TargetsOf(replica.Stack, replica.Spec, replica.Slot, name), draft.Revision);
+        // The service comes first, because the replica may be older than its x-orc-backup.
+        ServiceSpec[] specs = [draft.Service(replica.ServiceId)?.Spec ?? replica.Spec, replica.Spec];
+        user.SkipsBackups = draft.Level >= FormatLevel.Eighth
+            && specs.Select(spec => SkipsBackups(replica, spec, name)).OfType<bool>().FirstOrDefault();
     }
 
     /// <summary>Makes the records from the present specs when the cluster reaches the fifth format level.</summary>
@@ -56,6 +60,12 @@ internal static class UseRecords
         VolumeNames.Pinning(service.Stack, service.Spec, slot).Where(VolumeNames.IsOfSlot)
             .Select(name => state.Volumes.GetValueOrDefault(name)?.Of(service.Id, slot)).OfType<VolumeCopy>()
             .Where(copy => state.Nodes.ContainsKey(copy.NodeId)).MaxBy(copy => copy.Arrival.Length > 0);
+
+    /// <returns>Null if the spec does not write to the volume.</returns>
+    private static bool? SkipsBackups(Replica replica, ServiceSpec spec, string volume) =>
+        TargetsOf(replica.Stack, spec, replica.Slot, volume) is not [_, ..] targets ? null
+        : DataTies.Of(replica.Stack, spec, replica.Slot, volume) == DataTie.Ephemeral
+            || targets.TrueForAll(target => MountedData.IsLeftOut(spec, target));
 
     private static List<string> TargetsOf(string stack, ServiceSpec spec, int slot, string volume) =>
     [

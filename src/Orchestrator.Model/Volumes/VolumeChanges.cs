@@ -120,6 +120,8 @@ internal static class VolumeChanges
 
     public static Refusal? Hold(Draft draft, HoldVolume hold)
     {
+        if (hold.IsShared)
+            return SharedHolds.Hold(draft, hold);
         if (draft.Volume(hold.Name)?.On(hold.NodeId) is not { } copy)
             return Unknown(draft, hold.Name, hold.NodeId);
         if (copy.Held.Length > 0)
@@ -142,6 +144,8 @@ internal static class VolumeChanges
     /// or was not reserved, there is nothing to do.</summary>
     public static Refusal? Release(Draft draft, ReleaseVolume release)
     {
+        if (SharedHolds.TryRelease(draft, release.Name))
+            return null;
         if (draft.Volume(release.Name)?.On(release.NodeId) is not { Held.Length: > 0 })
             return release.MovedTo.Length == 0 ? null : Refuse.Conflict($"volume {release.Name}: it is not being moved any more");
         var volume = draft.Edit(release.Name);
@@ -156,6 +160,9 @@ internal static class VolumeChanges
         if (volume.On(release.MovedTo) is { } leftBehind)
             volume.Copies.Remove(leftBehind);
         volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
+        // No report tells the kind of a device, and a node calls a file unchanged until a container writes to it.
+        if (draft.Level >= FormatLevel.Eighth && (copy.Kind == PathKind.PathDevice || volume.IsSingleFile(copy)))
+            volume.On(release.MovedTo)!.Kind = copy.Kind;
         IdentityChanges.Continue(draft, volume.On(release.MovedTo)!, copy.Identity);
         EndBackOffs(draft, copy);
         RenewDeadlines(draft, copy);

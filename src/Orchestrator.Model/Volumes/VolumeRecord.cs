@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Extension methods for a volume's record, which lists a copy of the volume for each node that has it.
@@ -45,6 +47,9 @@ public static class VolumeRecord
     /// node.</summary>
     public static bool IsOnlyHere(this VolumeCopy copy) =>
         copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile or PathKind.PathDevice;
+
+    public static bool IsSingleFile(this Volume volume, VolumeCopy copy) =>
+        copy.Kind == PathKind.PathChangedFile && DataPaths.IsPath(volume.Name);
 
     /// <summary>Returns whether the slot of an anonymous volume has left this copy, and has gone on without it.
     /// </summary>

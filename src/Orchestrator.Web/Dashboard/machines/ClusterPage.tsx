@@ -9,7 +9,7 @@ import { Card, Page } from "../ui/layout";
 import { RareWork } from "../ui/RareWork";
 import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
-import { deletesBackups, readClusterPlan, refuseChanged, showPlan, toPlanWords } from "../volumes/plans";
+import { deletesBackups, readClusterPlan, refuseChanged, toPlanWords } from "../volumes/plans";
 import { RegistryLogins } from "./RegistryLogins";
 
 const schedule = ["cluster", "backup", "schedule"];
@@ -52,11 +52,10 @@ function ClusterBackups() {
 }
 
 function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
-  // Setting a schedule makes a backup, so the present one is set again.
   const backUp = async () => {
-    const present = (await callApi("Api/ScheduleBackups", {})).plan;
-    if (!present) throw new Error("somebody has ended the schedule meanwhile");
-    await callApi("Api/ScheduleBackups", { plan: present });
+    const record = await callApi("Api/ScheduleBackups", { now: true });
+    if (!record.plan) throw new Error("somebody has ended the schedule meanwhile");
+    if (record.failed) throw new Error(record.failed.error);
   };
   return (
     <>
@@ -74,8 +73,8 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
         {(values) => (
           <>
             <PlanFields plan={plan} values={values} />
-            <CheckField label="Also save all volumes, built images and files" name="all" isSet={plan?.everything} />
-            {values.all && (
+            <CheckField label="Save only the state, without volumes and images" name="stateOnly" />
+            {!values.stateOnly && (
               <CheckField label="Store only changes, with restic" name="incremental" isSet={plan?.incremental} />
             )}
           </>
@@ -86,7 +85,7 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
           <Action
             label="Back up now"
             title="Back up the cluster now?"
-            command={() => [...schedule, ...toPlanWords(showPlan(plan))]}
+            command={() => ["cluster", "backup", "now"]}
             run={backUp}
           />
           <Action

@@ -15,14 +15,12 @@ const gaps: Record<Data["gap"], string> = {
   BACKUP_GAP_NONE: "",
   BACKUP_GAP_UNSCHEDULED: "It has no schedule.",
   BACKUP_GAP_LEFT_OUT: "x-orc-backup leaves it out.",
-  BACKUP_GAP_SINGLE_FILE: "It is a single file, and only directories are saved.",
   BACKUP_GAP_PREVIEW: "It belongs to a preview.",
-  BACKUP_GAP_UNUSED: "No service uses it.",
-  BACKUP_GAP_SHARED: "All nodes share it, so save it on its file server.",
-  BACKUP_GAP_BLOCK_DEVICE: "It is a block device. Mount its directory by its path instead.",
   BACKUP_GAP_EPHEMERAL: "x-orc-ephemeral calls it dispensable.",
-  BACKUP_GAP_PLACEHOLDER: "Its name differs for each node or replica.",
+  BACKUP_GAP_PLACEHOLDER: "Each node or replica has its own. Give it one name for all.",
 };
+
+const unused = "No service uses it, so it needs only one backup.";
 
 const nameOf = ({ kind, name }: Data) => `${kinds[kind]} ${name}`.trim();
 
@@ -32,7 +30,10 @@ const columns: Column<Data>[] = [
     title: "Newest backup",
     cell: ({ newestMs }) => (Number(newestMs) > 0 ? <Ago ms={newestMs} /> : <Badge tone="warn">None</Badge>),
   },
-  { title: "Note", cell: ({ error, gap }) => <Prose text={error || gaps[gap]} /> },
+  {
+    title: "Note",
+    cell: ({ error, gap, isUnused }) => <Prose text={error || gaps[gap] || (isUnused ? unused : "")} />,
+  },
 ];
 
 export function NewestBackups({ data }: { data: Data[] }) {

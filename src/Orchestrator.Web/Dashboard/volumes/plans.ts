@@ -25,8 +25,9 @@ export function readPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
 
 export function readClusterPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
   const { plan, ...credentials } = readPlan(values);
-  const everything = !!values.all;
-  return { ...credentials, plan: { ...plan, everything, incremental: everything && !!values.incremental } };
+  const stateOnly = !!values.stateOnly;
+  const incremental = !stateOnly && !!values.incremental;
+  return { ...credentials, stateOnly, plan: { ...plan, everything: !stateOnly, incremental } };
 }
 
 export function readSchedule(volume: string, node: string, values: Values): RequestOf<"Api/ScheduleVolumeBackups"> {
@@ -47,7 +48,7 @@ export function deletesBackups(values: Values, plan?: Message<"BackupPlan">): bo
 
 export function showPlan(plan?: Message<"BackupPlan">): Values {
   const { place = "", schedule = "daily", keep = 14, endpoint = "", region = "" } = plan ?? {};
-  const scope = plan?.everything && { all: "on", incremental: plan.incremental ? "on" : "" };
+  const scope = plan?.everything && { incremental: plan.incremental ? "on" : "" };
   return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region, ...scope };
 }
 
@@ -69,7 +70,7 @@ export function toPlanWords(values: Values): string[] {
       after: values.after && "COMMAND",
       service,
       stop: !!stop,
-      all: !!values.all,
+      "state-only": !!values.stateOnly,
       incremental: !!values.incremental,
       timeout: Number(hours) && Number(hours) !== usualHours ? `${Math.round(Number(hours) * 60)}m` : "",
     }),

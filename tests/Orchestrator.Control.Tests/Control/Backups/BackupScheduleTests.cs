@@ -42,6 +42,18 @@ public sealed class BackupScheduleTests : IDisposable
         Assert.Null(record.Plan);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_schedule_saves_everything_unless_it_asks_for_the_state_only(bool stateOnly)
+    {
+        await using var group = await ServerGroup.StartAsync(1);
+        var api = new Orchestrator.Model.Api.ApiClient(group.Channel(Role.Admin));
+        var request = new ScheduleBackupsRequest(Request(_place.FullName)) { StateOnly = stateOnly };
+
+        var record = await api.ScheduleBackupsAsync(request, cancellationToken: ServerGroup.Deadline);
+
+        Assert.Equal(!stateOnly, record.Plan.Everything);
+    }
+
     [Theory, InlineData("/dev/shm"), InlineData("s3://backups/prod")]
     public void Another_disk_or_a_bucket_gets_no_warning(string place) =>
         Assert.Empty(PlaceCheck.FindSharedFate(place, _place.FullName));

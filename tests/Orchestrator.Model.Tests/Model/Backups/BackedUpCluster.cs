@@ -68,7 +68,10 @@ internal sealed class BackedUpCluster
     public void Report(string error, params string[] volumes) => Cluster.Do(volumes.Select(
         volume => VolumeSchedules.Report(
             Data(volume).Schedule!,
-            new ClusterBackupReport { AtMs = Cluster.NowMs, Name = $"{volume}.backup", Error = error })));
+            new ClusterBackupReport
+            {
+                AtMs = Cluster.NowMs, Name = $"{volume}.backup", Error = error, LastUse = Data(volume).LastUse,
+            })));
 
     public void RemoveWithVolume(string stack, string volume)
     {

@@ -67,9 +67,9 @@ public sealed class SavedDataTests
     [InlineData("external", "common", BackupGap.None)]
     [InlineData("path", "/srv/data", BackupGap.None)]
     [InlineData("bound", "/srv/data", BackupGap.None)]
-    [InlineData("shared", "/srv/data", BackupGap.Shared)]
-    [InlineData("nfs", "shop_data", BackupGap.Shared)]
-    [InlineData("device", "shop_data", BackupGap.BlockDevice)]
+    [InlineData("shared", "/srv/data", BackupGap.None)]
+    [InlineData("nfs", "shop_data", BackupGap.None)]
+    [InlineData("device", "shop_data", BackupGap.None)]
     [InlineData("ephemeral", "shop_data", BackupGap.Ephemeral)]
     [InlineData("placeholder", "/srv/{{.Node.Hostname}}", BackupGap.Placeholder)]
     public void All_data_that_a_service_writes_has_one_row(string kind, string name, BackupGap gap)
@@ -82,14 +82,16 @@ public sealed class SavedDataTests
     }
 
     [Fact]
-    public void A_path_on_a_file_server_has_its_row()
+    public void A_path_on_a_file_server_has_one_schedule_for_all_nodes()
     {
         _cluster.Apply("shop", Service("db", KindsOfData.MountOf("path")));
         var found = new SetPathKind { Name = "/srv/data", NodeId = "a", Kind = PathKind.PathShared };
 
         _cluster.Cluster.Do(new Operation { SetPathKind = found });
 
-        Assert.Equal(BackupGap.Shared, DataBackups.Of(_cluster.State).Single(data => data.Name == "/srv/data").Gap);
+        _cluster.Cover();
+        Assert.Equal(BackupGap.None, DataBackups.Of(_cluster.State).Single(data => data.Name == "/srv/data").Gap);
+        Assert.Equal("/srv/data", VolumeSchedules.NameOf(_cluster.Data("/srv/data").Schedule!));
     }
 
     [Fact]
@@ -118,13 +120,42 @@ public sealed class SavedDataTests
     }
 
     [Fact]
-    public void The_schedule_of_unused_data_rests_and_stays()
+    public void Unused_data_gets_one_backup_after_each_use()
     {
+        bool Rests() => _cluster.Saved.Rests(_cluster.Data("shop_data").Schedule!);
+        _cluster.Apply("shop", Service("db", Volume("data")));
+        _cluster.Report("", "shop_data");
+
+        _cluster.Apply("shop", Service("web"));
+        Assert.False(Rests());
+        _cluster.Report("", "shop_data");
+        Assert.True(Rests());
         _cluster.Apply("shop", Service("db", Volume("data")));
         _cluster.Apply("shop", Service("web"));
 
-        Assert.Equal(["shop_data@a"], _cluster.Schedules);
-        Assert.True(_cluster.Saved.Rests(_cluster.State.Cluster!.VolumeSchedules[0]));
+        Assert.False(Rests());
+    }
+
+    [Fact]
+    public void Data_that_was_left_out_gets_no_backup_when_its_service_is_gone()
+    {
+        _cluster.Apply("shop", Service("db", new MountSpec(Volume("films")) { NoBackup = true }));
+
+        _cluster.Apply("shop", Service("web"));
+
+        Assert.Empty(_cluster.Schedules);
+    }
+
+    [Fact]
+    public void The_failure_of_a_schedule_that_rests_is_not_shown()
+    {
+        _cluster.Apply("shop", Service("db", Volume("data")));
+        _cluster.Report("", "shop_data");
+        _cluster.Report("the node is away", "shop_data");
+
+        _cluster.Apply("shop", Service("db", new MountSpec(Volume("data")) { NoBackup = true }));
+
+        Assert.Equal("", DataBackups.Of(_cluster.State).Single(data => data.Name == "shop_data").Error);
     }
 
     [Theory]

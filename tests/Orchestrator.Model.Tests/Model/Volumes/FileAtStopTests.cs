@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Volumes;
@@ -35,7 +36,12 @@ public sealed class FileAtStopTests
         _cluster.Settle();
 
         if (writes)
-            Assert.NotEqual("b", _cluster.Live("db").Single().NodeId);
+        {
+            // Only the constraint moves the file, because these drains leave the volumes.
+            var hasMoved = _cluster.State.Volumes[StateFile].On("a")!.LeftBehind;
+            Assert.Equal(cause == "constraint", hasMoved);
+            Assert.Equal(hasMoved, _cluster.Live("db").Single().NodeId == "b");
+        }
         else if (cause != "update")
             Assert.Equal("b", _cluster.Live("db").Single().NodeId);
     }
