@@ -81,8 +81,8 @@ internal static class VolumeBackupCommands
         var to = Flag.Text("--to", "VOLUME", "write the files into this volume instead");
         var node = Flag.Text("--node", "NODE", "target node, if the volume is new or its node is lost");
         var stop = Flag.Switch("--stop", "stop the replicas that use the volume meanwhile");
-        var together = Flag.Switch("--together", "also restore the volumes that were saved at the same moment");
-        var alone = Flag.Switch("--alone", "restore only this volume, as without --together");
+        var together = Flag.Switch("--together", "also restore the stack's other volumes of that moment");
+        var alone = Flag.Switch("--alone", "restore only this volume, although others were saved with it");
         var skipDamaged = SkipDamaged();
         var command = new Command("restore", "Replace the files of a volume with a backup")
         {
@@ -100,11 +100,29 @@ internal static class VolumeBackupCommands
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
             var request = RequestOf(parse);
+            if (request is { Together: false, Alone: false, To: "" }
+                && session.Streams is { CanAsk: true, IsInCi: false })
+                request.Together = await AskForSetAsync(session, request, cancellation);
             using var call = session.Api.RestoreVolumeBackup(request, cancellationToken: cancellation);
             await new TransferView(session, parse.GetValue(to) ?? request.Schedule.Volume)
                 .ShowAsync(call.ResponseStream, cancellation);
             return ExitCode.Done;
         });
+    }
+
+    /// <returns>True if other volumes belong to the backup, and the user has agreed to restore them, too.</returns>
+    private static async Task<bool> AskForSetAsync(
+        Session session, RestoreVolumeBackupRequest request, CancellationToken cancellation)
+    {
+        var dryRun = new DryRun(session, cancellation);
+        await dryRun.AskAsync(
+            api => api.RestoreVolumeBackupAsync, new RestoreVolumeBackupRequest(request) { Together = true });
+        if (dryRun.Result.Steps.Where(step => step.Kind == "volume").ToList() is not [_, _, ..] volumes)
+            return false;
+        foreach (var step in volumes)
+            session.Error.WriteLine(Text.OneLine($"will restore volume {step.Name} {step.Detail}"));
+        await ConsentOptions.ConfirmAsync(session, "They were saved together. Restore all of them?", cancellation);
+        return true;
     }
 
     private static Table Backups(ListVolumeBackupsResponse answer, TimeProvider time)

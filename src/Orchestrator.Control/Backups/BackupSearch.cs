@@ -2,7 +2,6 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
-using Orchestrator.Model.Policies;
 
 namespace Orchestrator.Control.Backups;
 
@@ -127,26 +126,6 @@ internal sealed class BackupSearch(Cluster cluster, DataKey? key, DateTimeOffset
             Warnings.Add($"the newer backup {first.Name} is left out, because it lacks {missing}");
         }
         throw Refusals.NotFound($"{schedule.Record.Plan.Place} has no complete backup of volume {schedule.Volume}");
-    }
-
-    /// <summary>Finds the backups that a restore asks for. It advises how to take along those that it leaves out.
-    /// </summary>
-    public async Task<List<StoredPart>> FindForAsync(
-        RestoreVolumeBackupRequest request, VolumeSchedule schedule, CancellationToken cancellation)
-    {
-        if (request.Together && (request.Alone || request.To.Length > 0))
-            throw Refusals.Invalid("--together restores several volumes, so it excludes --alone and --to");
-        if (request.Together)
-            return await FindTogetherAsync(schedule, request.Backup, cancellation);
-        var part = await FindAloneAsync(schedule, request.Backup, cancellation);
-        var names = request.To.Length > 0 ? [] : await part.Files.ReadTogetherAsync(part.Name, cancellation);
-        var node = request.Node.Length > 0 ? $" --node {Need.Quote(request.Node)}" : "";
-        if (names.Select(FindSchedule).OfType<VolumeSchedule>().Select(other => other.Volume).ToList() is [_, ..] left)
-            Warnings.Add(
-                $"the backup was made together with that of {string.Join(", ", left)}, whose files stay as they are; "
-                + "to restore all of them, run `orc volume backup restore "
-                + $"{Need.Quote(VolumeSchedules.NameOf(schedule))} {part.Name}{node} --together --stop`");
-        return [part];
     }
 
     public void Dispose() => _opened.ForEach(files => files.Dispose());

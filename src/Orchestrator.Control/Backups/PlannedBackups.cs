@@ -11,6 +11,8 @@ internal sealed class PlannedBackups(RestorePlan plan, BackupSearch search)
 {
     private readonly List<PlannedVolume> _volumes = [.. plan.Volumes];
     private readonly Dictionary<string, StoredPart> _parts = [];
+    private readonly HashSet<long> _commonMs = [];
+    private readonly SavedData _saved = new SavedData(plan.State);
 
     public StoredPart PartOf(PlannedVolume volume) => _parts[volume.Backup!.Name];
 
@@ -35,7 +37,8 @@ internal sealed class PlannedBackups(RestorePlan plan, BackupSearch search)
         var first = _volumes[index];
         if (await ChooseAsync(first, cancellation) is not var (schedule, wanted))
             return;
-        var parts = await search.FindTogetherAsync(schedule, wanted, cancellation);
+        var common = await FindCommonAsync(first, schedule, cancellation);
+        var parts = await search.FindTogetherAsync(schedule, common ?? wanted, cancellation);
         var members = parts.Skip(1).Select(part => (Part: part, Index: IndexOf(part, first))).ToList();
         if (members.Find(each => each.Index >= 0 && _volumes[each.Index].Problem != "") is { Part: not null } failed)
             throw Refusals.Precondition(
@@ -57,6 +60,39 @@ internal sealed class PlannedBackups(RestorePlan plan, BackupSearch search)
         return plan.State.Cluster is { Ancestors: [.., { IsOlder: true } chosenState] } cluster
             && cluster.WaitingStacks.Contains(volume.Data.Volume.Stack)
             ? (schedule, await search.FindNearestAsync(schedule, chosenState.StateMs, cancellation)) : (schedule, "");
+    }
+
+    /// <returns>The name of an earlier backup, if the stack's other volumes lack the moment of the newest.</returns>
+    private async Task<string?> FindCommonAsync(
+        PlannedVolume volume, VolumeSchedule schedule, CancellationToken cancellation)
+    {
+        // Volumes of a waiting stack that are back already have got that moment from an interrupted run.
+        var waits = plan.State.Cluster!.WaitingStacks.Contains(volume.Data.Stack);
+        if (waits && plan.Request.AtMs == 0 && plan.State.Cluster.Ancestors is [.., { IsOlder: true }])
+            return null;
+        var histories = new List<List<StoredPart>> { await ListUpToAsync(schedule, cancellation) };
+        foreach (var peer in _saved.RestoredWith(schedule))
+            if ((waits && !peer.IsShared) || _volumes.Exists(each => each.Histories.Contains(peer.Schedule)))
+                histories.Add(await ListUpToAsync(peer.Schedule!, cancellation));
+        var commonMs = CommonMoment.FindLast(histories.Select(parts => parts.ConvertAll(part => part.AtMs)));
+        if (histories[0].FindIndex(part => part.AtMs == commonMs) is not (> 0 and var index))
+            return null;
+        _commonMs.Add(commonMs!.Value);
+        return histories[0][index].Name;
+    }
+
+    // The failure of a place becomes the problem of its own volume.
+    private async Task<List<StoredPart>> ListUpToAsync(VolumeSchedule schedule, CancellationToken cancellation)
+    {
+        try
+        {
+            var all = await search.ListOwnAsync(schedule, cancellation);
+            return plan.Request.AtMs == 0 ? all : all.FindAll(part => part.AtMs <= plan.Request.AtMs);
+        }
+        catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
+        {
+            return [];
+        }
     }
 
     // A volume that existed at that time must get its own files, and not those of another replica.
@@ -92,14 +128,18 @@ internal sealed class PlannedBackups(RestorePlan plan, BackupSearch search)
     private async Task<PlannedVolume> AssignAsync(PlannedVolume volume, StoredPart part, CancellationToken cancellation)
     {
         _parts[part.Name] = part;
-        var (_, names) = await search.ListAsync(part.Schedule, cancellation);
+        if (_commonMs.Contains(part.AtMs)
+            && await ListUpToAsync(part.Schedule, cancellation) is [var newest, ..] && newest.AtMs > part.AtMs)
+            search.Warnings.Add(
+                $"volume {volume.Data.Name} has a backup that is {Amount.Time(newest.AtMs - part.AtMs)} newer than the "
+                + "last common moment of its stack; `orc volume backup restore "
+                + $"{VolumeSchedules.NameOf(part.Schedule)} {newest.Name} --alone --stop` takes that one");
         var earlier = plan.Request.AtMs > 0 ? null
             : await search.FindBeforeAsync(part, volume.Data.Copy.CreatedMs, cancellation);
         return volume with
         {
             Backup = Describe(part),
             Earlier = earlier is null ? null : Describe(earlier),
-            TimesMs = names.ConvertAll(name => BackupNames.TimeOf(name).ToUnixTimeMilliseconds()),
         };
     }
 

@@ -49,7 +49,7 @@ internal sealed class StoredVolumeBackups(
     {
         var schedule = await FindAsync(request.Schedule, cancellation);
         using var search = Search(cancellation);
-        var parts = await search.FindForAsync(request, schedule, cancellation);
+        var parts = await new RestoredSet(store.State, search).FindAsync(request, schedule, cancellation);
         foreach (var part in parts)
             CheckSeen(caller, part);
         await NameFormerAsync(search, request, parts[0], caller, cancellation);
@@ -62,7 +62,7 @@ internal sealed class StoredVolumeBackups(
             var dryRun = new RestoreDryRun(proposals, store.State, caller, request.Stop);
             dryRun.Add(PlaceOf(schedule, request), $"backup {parts[0].Name}");
             foreach (var other in parts.Skip(1))
-                dryRun.Add(PlaceOf(other.Schedule, request), $"backup {other.Name}");
+                dryRun.Add(PlaceBeside(other, request), $"backup {other.Name}");
             return;
         }
         if (request.SkipDamaged)
@@ -74,7 +74,7 @@ internal sealed class StoredVolumeBackups(
         List<RestoredTar> tars =
         [
             parts[0].ToTar(PlaceOf(schedule, request), cancellation) with { Tar = first.ReadAsync(cancellation) },
-            .. parts.Skip(1).Select(part => part.ToTar(PlaceOf(part.Schedule, request), cancellation)),
+            .. parts.Skip(1).Select(part => part.ToTar(PlaceBeside(part, request), cancellation)),
         ];
         var sum = await transfers.RestoreAsync(tars, request.Stop, progress, caller, cancellation);
         var warnings = search.Warnings.Concat(MoveWarnings.Of(store.State, tars[0].Place.Volume, tars[0].Place.Node));
@@ -151,6 +151,13 @@ internal sealed class StoredVolumeBackups(
     private RestorePlace PlaceOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) => request.To.Length > 0
         ? RestorePlace.Of(store.State, request.To, "", request.Node)
         : RestorePlace.Of(store.State, schedule.Volume, NodeOf(schedule, request), request.Node);
+
+    // --node is for the volumes whose node is lost, and the others of the stack may be on any node.
+    private RestorePlace PlaceBeside(StoredPart other, RestoreVolumeBackupRequest request) =>
+        new SavedData(store.State).Find(other.Schedule) is { } data
+        && store.State.Nodes.GetValueOrDefault(data.Copy.NodeId)?.Status == NodeStatus.NodeReady
+            ? RestorePlace.Of(store.State, other.Schedule.Volume, other.Schedule.Node, "")
+            : PlaceOf(other.Schedule, request);
 
     // A volume that was made anew on another node may have no schedule yet, and gets the files all the same.
     private string NodeOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) =>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Volumes;
@@ -9,8 +11,22 @@ namespace Orchestrator.Control.Volumes;
 /// <param name="AtMs">The time that the files show.</param>
 internal sealed record KeptFiles(VolumeCall Read, Node Source, RestorePlace Place, long AtMs)
 {
-    public IncomingVolume ToIncoming(VolumeStreams streams, TransferProgress progress) =>
-        new IncomingVolume(Place, (part, cancellation) => CopyAsync(streams, part.Arrival, progress, cancellation));
+    public IncomingVolume ToIncoming(LeaderWork work, TransferProgress progress)
+    {
+        var streams = new VolumeStreams(work.Streams);
+        return Place.ArrivesInside
+            ? new TarUpload(work, new RestoredTar(Place, ReadAsync(streams)) { Again = ReadAsync(streams) }, progress)
+                .ToIncoming()
+            : new IncomingVolume(Place, (part, stop) => CopyAsync(streams, part.Arrival, progress, stop));
+    }
+
+    private async IAsyncEnumerable<VolumeData> ReadAsync(
+        VolumeStreams streams, [EnumeratorCancellation] CancellationToken cancellation = default)
+    {
+        using var source = await streams.OpenAsync(Source, Read, cancellation);
+        await foreach (var data in VolumeStreams.ReadAsync(Source, source, cancellation))
+            yield return data;
+    }
 
     private async Task<VolumeSum> CopyAsync(
         VolumeStreams streams, string arrival, TransferProgress progress, CancellationToken cancellation)

@@ -64,6 +64,6 @@ internal static class VolumeMethods
         api.Unary<RemoveReplacedFilesRequest, ListReplacedFilesResponse>(
             "Api/RemoveReplacedFiles", replaced.RemoveAsync);
         api.Stream<RecoverVolumeRequest, VolumeProgress>(
-            "Api/RecoverVolume", new VolumeRecovery(parts.Store, parts.Leader, transfers, rewind).RunAsync);
+            "Api/RecoverVolume", new VolumeRecovery(parts.Store, parts.Leader, rewind).RunAsync);
     }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
@@ -7,17 +6,20 @@ using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
 /// <summary>Restores a volume from files that the cluster has replaced. These stay, and the present files become
 /// replaced ones, so the recovery can be undone.</summary>
-internal sealed class VolumeRecovery(
-    ReplicatedStore store, Leader leader, VolumeTransfers transfers, VolumeRewind rewind)
+internal sealed class VolumeRecovery(ReplicatedStore store, Leader leader, VolumeRewind rewind)
 {
     // A node replaces the volumes of a group in turn, while no container uses them.
     private const long TogetherMs = 10_000;
+
+    // A node may have to copy the former files of a path to its own disk first.
+    private const long SwitchMs = 3_600_000;
 
     public async Task RunAsync(
         RecoverVolumeRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
@@ -33,16 +35,17 @@ internal sealed class VolumeRecovery(
             await PutBackAsync(work, node, files, new TransferProgress(responses), caller, cancellation);
             return;
         }
-        if (DataPaths.IsPath(target))
+        KeptFiles PartOf(Node holder, ReplacedFiles each, string volume) => new KeptFiles(
+            Read(each), holder, RestorePlace.Of(store.State, StartOf(request, volume, holder, each)), each.ReplacedMs);
+        List<KeptFiles> parts = [PartOf(node, files, target)];
+        var others = Together(work, node, files).Skip(1).Select(each => (Node: node, Files: each))
+            .Concat(OfSameSwitch(work, files)).DistinctBy(each => each.Files.Volume);
+        foreach (var (holder, each) in request.To.Length > 0 ? [] : others)
         {
-            var tar = ReadAsync(work, node, files, cancellation);
-            await transfers.RestoreAsync(StartOf(request, target, node, files), tar, responses, caller, cancellation);
-            return;
+            var volume = store.State.Volumes.GetValueOrDefault(each.Volume);
+            caller.Need(Right.Own, DataPaths.IsPath(each.Volume) ? "" : volume?.Stack ?? "");
+            parts.Add(PartOf(holder, each, each.Volume));
         }
-        KeptFiles PartOf(ReplacedFiles each, string volume) => new KeptFiles(
-            Read(each), node, RestorePlace.Of(store.State, StartOf(request, volume, node, each)), each.ReplacedMs);
-        var parts = request.To.Length > 0 ? [PartOf(files, target)]
-            : Together(work, node, files).ConvertAll(each => PartOf(each, each.Volume));
         await rewind.RestoreAsync(parts, request.Stop, responses, caller, cancellation);
     }
 
@@ -89,6 +92,20 @@ internal sealed class VolumeRecovery(
         return [files, .. others.OfType<ReplacedFiles>()];
     }
 
+    // The restore of a stack has switched the volumes of all nodes in one change, so they must return together.
+    private IEnumerable<(Node Node, ReplacedFiles Files)> OfSameSwitch(LeaderWork work, ReplacedFiles files)
+    {
+        ulong RevisionOf(Node node, string volume) =>
+            store.State.Volumes.GetValueOrDefault(volume)?.On(node.Id)?.RestoredRevision ?? 0;
+        var newest = ReplacedCatalog.All(store.State, work).Where(found => !found.Files.IsPart)
+            .GroupBy(found => (found.Node.Id, found.Files.Volume)).Select(all => all.Last()).ToList();
+        var revision = newest.Where(found => found.Files.Id == files.Id)
+            .Select(found => RevisionOf(found.Node, files.Volume)).FirstOrDefault();
+        return newest.Where(found => revision > 0 && found.Files.Volume != files.Volume
+            && RevisionOf(found.Node, found.Files.Volume) == revision && found.Files.Reason == files.Reason
+            && Math.Abs(found.Files.ReplacedMs - files.ReplacedMs) <= SwitchMs);
+    }
+
     // A restore has replaced these together, and a database cannot start from files of two moments.
     private List<Volume> CompanionsOf(string name)
     {
@@ -102,12 +119,4 @@ internal sealed class VolumeRecovery(
 
     private static VolumeCall Read(ReplacedFiles files) =>
         new VolumeCall { Name = files.Volume, ReplacedId = files.Id };
-
-    private static async IAsyncEnumerable<VolumeData> ReadAsync(
-        LeaderWork work, Node node, ReplacedFiles files, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        using var source = await new VolumeStreams(work.Streams).OpenAsync(node, Read(files), cancellation);
-        await foreach (var data in VolumeStreams.ReadAsync(node, source, cancellation))
-            yield return data;
-    }
 }

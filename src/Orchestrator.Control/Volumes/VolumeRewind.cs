@@ -36,9 +36,10 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         var progress = new TransferProgress(responses);
-        var streams = new VolumeStreams(work.Streams);
+        foreach (var (volume, node, replaced) in parts.Select(part => part.Place))
+            PathTransfers.Check(store.State, volume, replaced, node);
         await new VolumeSwitch(work, new VolumeProposals(proposals, work, caller.Actor))
-            .RunAsync(parts.ConvertAll(part => part.ToIncoming(streams, progress)), stops, stop.Token);
+            .RunAsync(parts.ConvertAll(part => part.ToIncoming(work, progress)), stops, stop.Token);
         var others = string.Concat(parts.Skip(1).Select(part => $", and so has {part.Place.Volume}"));
         await progress.EndAsync(
             $"on {parts[0].Place.Node.Hostname} has the files of {Time(parts[0].AtMs)}{others}", new(), "",

@@ -21,9 +21,6 @@ public sealed record PlannedVolume(DataCopy Data, Node? Node, IReadOnlyList<Volu
     /// </summary>
     public FoundBackup? Earlier { get; init; }
 
-    /// <summary>The times of all backups that the histories have.</summary>
-    public IReadOnlyList<long> TimesMs { get; init; } = [];
-
     /// <summary>True if a failure gives only a warning, because no lasting service needs the data.</summary>
-    public bool MayFail => Data.Exemption is BackupGap.Preview or BackupGap.Unused;
+    public bool MayFail => Data.Exemption == BackupGap.Preview || Data.IsUnused;
 }

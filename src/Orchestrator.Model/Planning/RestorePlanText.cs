@@ -78,11 +78,8 @@ public sealed class RestorePlanText(RestorePlan plan)
     private static string DescribeGap(string stack, List<PlannedVolume> ordered)
     {
         var (first, last) = (ordered[0], ordered[^1]);
-        var common = ordered.Aggregate(first.TimesMs.AsEnumerable(), (times, each) => times.Intersect(each.TimesMs))
-            .Where(atMs => atMs <= first.Backup!.AtMs).DefaultIfEmpty().Max();
         return $"the backups of stack {stack} show different moments: {last.Data.Name} was saved "
-            + $"{Amount.Time(last.Backup!.AtMs - first.Backup!.AtMs)} after {first.Data.Name}"
-            + (common > 0 ? $"; `{BackupHistories.Advise(stack, common)}` takes their last common moment" : "");
+            + $"{Amount.Time(last.Backup!.AtMs - first.Backup!.AtMs)} after {first.Data.Name}";
     }
 
     private IEnumerable<string> ListEarlier()

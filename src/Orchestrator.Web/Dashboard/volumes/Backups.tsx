@@ -163,7 +163,7 @@ function BackupActions({ subject, backup }: { subject: Subject; backup: Message<
           volume={volume}
           node={node}
           from={time}
-          hasCompanions
+          backup={request}
           words={["volume", "backup", "restore", nameOf(subject), backup.name]}
           run={(target, report) =>
             transfer("Api/RestoreVolumeBackup", { ...request, ...target }, target.to || volume, report)

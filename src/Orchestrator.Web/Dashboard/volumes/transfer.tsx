@@ -2,6 +2,7 @@ import { streamApi } from "../api/client";
 import { clusterStore } from "../api/cluster";
 import { withConsent } from "../api/risks";
 import type { Message, RequestOf } from "../api/types";
+import { useCall } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
 import { CheckField, ChoiceField, MoreFields, TextField } from "../ui/fields";
@@ -11,7 +12,7 @@ import { toFlags } from "../ui/words";
 
 type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume"}`;
 type Report = (progress: string) => void;
-type Target = { to: string; node: string; stop: boolean; together?: boolean };
+type Target = { to: string; node: string; stop: boolean; together?: boolean; alone?: boolean };
 
 /** Runs a long call to its end. The server gives it up when the connection ends, so the tab must stay open. */
 export async function transfer<M extends Transfer>(
@@ -61,18 +62,39 @@ interface Props {
   /** The time of the files that come back. */
   from: string;
   words: string[];
-  /** True if other volumes may have been saved together with this one. */
-  hasCompanions?: boolean;
+  /** The restore of a backup, to which other volumes may belong. */
+  backup?: RequestOf<"Api/RestoreVolumeBackup">;
   run: (target: Target, report: Report) => Promise<unknown>;
 }
 
+/** Names the other volumes that the servers would replace. */
+function Companions({ request, isAlone }: { request: RequestOf<"Api/RestoreVolumeBackup">; isAlone: boolean }) {
+  const { data, error } = useCall("DryRuns/RestoreVolumeBackup", { ...request, stop: true, together: true }, 0);
+  const volumes = data?.steps.filter((step) => step.kind === "volume").map((step) => step.name);
+  if (volumes?.length === 1) return null;
+  if (!volumes && !error) return <p>Looking for the volumes that were saved with it…</p>;
+  return (
+    <>
+      {volumes ? (
+        <p>
+          These volumes were saved at the same moment, and {isAlone ? "stay as they are" : "are replaced too"}:{" "}
+          <strong>{volumes.slice(1).join(", ")}</strong>
+        </p>
+      ) : (
+        <Warnings texts={[error ?? ""]} />
+      )}
+      <CheckField label="Restore only this volume" name="alone" />
+    </>
+  );
+}
+
 /** Asks before the files of a volume are replaced. The name to type is that of the volume which loses its files. */
-export function Overwrite({ label, title, volume, node, from, words, hasCompanions, run }: Props) {
+export function Overwrite({ label, title, volume, node, from, words, backup, run }: Props) {
   const read = (values: Values) => ({
     to: values.to?.trim() ?? "",
     node: values.node ?? node,
     stop: !!values.stop,
-    ...(values.together ? { together: true } : {}),
+    ...(!backup || values.to?.trim() ? {} : values.alone ? { alone: true } : { together: true }),
   });
   const nameOf = (values: Values) => read(values).to || volume;
   const ready = listMachines();
@@ -101,7 +123,9 @@ export function Overwrite({ label, title, volume, node, from, words, hasCompanio
             was written since then.
           </p>
           <CheckField label="Stop the replicas that use the volume meanwhile" name="stop" isSet />
-          {hasCompanions && <CheckField label="Also restore the volumes that were saved with it" name="together" />}
+          {backup && !read(values).to && (
+            <Companions request={{ ...backup, node: read(values).node }} isAlone={!!values.alone} />
+          )}
           {isOneLost && machine}
           <MoreFields>
             <TextField label="Write into another volume" name="to" />

@@ -22,20 +22,6 @@ public sealed class BackupSearchTests : IDisposable
         Assert.Equal(PairOf(1), await FindAsync(_pair.NameOf("data", 1)));
     }
 
-    [Theory, InlineData(false, 1), InlineData(true, 2)]
-    public async Task A_restore_takes_the_other_volume_along_only_on_request(bool isTogether, int count)
-    {
-        await _pair.SaveAsync(1);
-        using var search = new BackupSearch(_pair.Cluster, _pair.Key, DateTimeOffset.UtcNow);
-        var request = new RestoreVolumeBackupRequest { Together = isTogether };
-
-        var parts = await search.FindForAsync(request, _pair.Data, TestContext.Current.CancellationToken);
-
-        Assert.Equal(PairOf(1).Take(count), parts.Select(part => part.Name));
-        var advice = $"restore {_pair.Data.Volume} {_pair.NameOf("data", 1)} --together --stop`";
-        Assert.Equal(!isTogether, search.Warnings.Exists(text => text.EndsWith(advice, StringComparison.Ordinal)));
-    }
-
     [Fact]
     public async Task A_pair_that_a_lost_server_has_left_incomplete_is_skipped()
     {

@@ -155,6 +155,35 @@ public sealed class StackRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_volume_with_others_of_its_moment_needs_a_choice()
+    {
+        await SaveAsync();
+        var request = new RestoreVolumeBackupRequest { Schedule = new() { Volume = Rows }, Stop = true };
+        Task<string> RunAsync() => LastStepAsync(_cluster.Api.RestoreVolumeBackup(request, cancellationToken: Stop));
+
+        Assert.StartsWith($"volume {Rows} was saved together with {Files},", await RefusalAsync(RunAsync));
+        await AssertWritersHaveAsync(isRestored: false);
+        request.Together = true;
+
+        Assert.Equal($"is on b, together with {Files}", await RunAsync());
+        await AssertWritersHaveAsync(isRestored: true);
+    }
+
+    [Fact]
+    public async Task A_stack_returns_to_its_last_common_moment_and_the_newer_backup_is_named()
+    {
+        await SaveAsync();
+        var common = TimeOf(Rows);
+        await Wait.UntilAsync(() => DateTimeOffset.UtcNow > common.AddSeconds(1));
+        await _cluster.Api.BackupVolumeAsync(new() { Volume = Rows }, cancellationToken: Stop);
+
+        var plan = (await RestoreAsync(Request))[0].Plan;
+
+        Assert.All(plan.Steps.Take(2), step => Assert.EndsWith($"from its backup of {common:u}", step));
+        Assert.EndsWith($"{RecordOf(Rows).Name} --alone --stop` takes that one", Assert.Single(plan.Warnings));
+    }
+
+    [Fact]
     public async Task A_time_before_all_backups_changes_nothing()
     {
         await SaveAsync();

@@ -75,18 +75,17 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
-    public void A_gap_is_shown_with_the_last_common_moment()
+    public void A_gap_between_the_backups_is_shown()
     {
         ApplyShop();
         var plan = Plan("shop");
-        PlannedVolume Found(int index, params long[] timesMs) =>
-            plan.Volumes[index] with { Backup = new FoundBackup("", "", timesMs[0]), TimesMs = timesMs };
+        PlannedVolume Found(int index, long atMs) =>
+            plan.Volumes[index] with { Backup = new FoundBackup("", "", atMs) };
 
-        var torn = Describe(plan with { Volumes = [Found(0, 60_000, 10_000), Found(1, 96_000, 10_000)] });
+        var torn = Describe(plan with { Volumes = [Found(0, 60_000), Found(1, 96_000)] });
 
         Assert.Equal(
-            "the backups of stack shop show different moments: shop_rows was saved 36 s after shop_files; `orc cluster "
-            + "restore shop --replace --at 1970-01-01T00:00:10Z` takes their last common moment",
+            "the backups of stack shop show different moments: shop_rows was saved 36 s after shop_files",
             Assert.Single(torn.Warnings));
         Assert.Empty(Describe(plan with { Volumes = [Found(0, 60_000), Found(1, 60_000)] }).Warnings);
     }
