@@ -14,7 +14,7 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     [Fact]
     public async Task The_schedule_is_sent_with_the_password_and_shown_without_it()
     {
-        _cluster.Backups.Plan = new() { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5 };
+        _cluster.Backups.Plan = new() { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5, Everything = true };
         _cluster.Backups.Failed = new() { AtMs = 1, Error = "disk full" };
         string[] command = ["cluster", "backup", "schedule", "/mnt/backups", "--at", "hourly", "--keep", "5"];
         var (exitCode, output, error) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
@@ -23,6 +23,17 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
         Assert.Equal(("correct horse", _cluster.Backups.Plan), (request.Password, request.Plan));
         Assert.Contains("disk full", output, StringComparison.Ordinal);
         Assert.DoesNotContain("horse", output, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(0), InlineData(2, "--all"), InlineData(2, "--incremental")]
+    public async Task The_state_alone_is_saved_only_on_request(int expected, params string[] others)
+    {
+        string[] command = ["cluster", "backup", "schedule", "/mnt/backups", "--state-only", .. others];
+
+        var (exitCode, _, _) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
+
+        Assert.Equal(expected, exitCode);
+        Assert.Equal(expected == 0, _cluster.Requests.OfType<ScheduleBackupsRequest>().Any(each => each.StateOnly));
     }
 
     [Fact]

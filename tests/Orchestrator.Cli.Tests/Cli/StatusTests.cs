@@ -44,6 +44,15 @@ public sealed class StatusTests
 
         """, Write(Status));
 
+    [Theory, InlineData(BackupGap.Placeholder, 0), InlineData(BackupGap.Unscheduled, 1), InlineData(BackupGap.None, 0)]
+    public void Each_gap_of_the_backups_is_counted(BackupGap gap, long newestMs)
+    {
+        _known.Backups.Add(new DataBackup { Kind = SavedKind.Volume, Gap = gap, NewestMs = newestMs });
+        _known.Backups.Add(new DataBackup { Kind = SavedKind.Volume, Gap = BackupGap.LeftOut });
+
+        Assert.Contains("Backups: at most 3 h old, but 1 of 2 are missing", Write(Status));
+    }
+
     [Theory, InlineData(0, "Forecast"), InlineData(5, "Forecast from 5 m ago")]
     public void The_forecast_is_one_line_and_no_problem(int minutes, string label)
     {

@@ -151,6 +151,7 @@ public sealed class StackRestoreTests : IAsyncLifetime
         Assert.EndsWith($"{Rows} on a from its backup of {BackupNames.TimeOf(old):u}", steps[0].Plan.Steps[1]);
         Assert.Empty(steps[^1].Result.Problems.Concat(steps[^1].Result.Warnings));
         var single = new RestoreVolumeBackupRequest { Schedule = new() { Volume = Rows }, Backup = old, Stop = true };
+        single.Alone = true;
         Assert.Equal("is on a", await LastStepAsync(_cluster.Api.RestoreVolumeBackup(single, cancellationToken: Stop)));
     }
 
