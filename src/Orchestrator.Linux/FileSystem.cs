@@ -291,6 +291,16 @@ public static unsafe class FileSystem
         }
     }
 
+    /// <summary>Returns the time at which a file was made, or null if its file system does not tell.</summary>
+    public static DateTime? BirthOf(string path)
+    {
+        const uint birth = 0x800;
+        StatX s;
+        fixed (byte* p = Libc.Z(path))
+            return Libc.statx(CurrentDirectory, p, SymlinkNoFollow, birth, &s) == 0 && (s.Mask & birth) != 0
+                ? DateTime.UnixEpoch.AddSeconds(s.BirthSeconds).AddTicks(s.BirthNanoseconds / 100) : null;
+    }
+
     public static FileStatus Status(SafeHandle file) => Status("", (int)file.DangerousGetHandle())!.Value;
 
     /// <summary>Returns the absolute path of a file without links.</summary>

@@ -31,8 +31,8 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         lock (LockOf(path))
             Save(path, new SentDirectory
             {
-                Inode = tree.Inode, Arrival = ArrivalOf(path), Version = version, Files = { ListingOf(archive) },
-                Access = { SentAccessOf(archive) },
+                Inode = tree.Inode, Arrival = ArrivalOf(path), Version = version,
+                Files = { ListingOf(archive).Files }, Access = { SentAccessOf(archive) },
             });
     }
 
@@ -43,7 +43,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     public void Recognize(string path, string version, byte[] archive, IEnumerable<FileListing>? earlier = null)
     {
         using var tree = SharedTree.Open(path);
-        var current = new FileListing { Files = { ListingOf(archive) } };
+        var current = ListingOf(archive);
         var contents = new Dictionary<string, string>(StringComparer.Ordinal);
         bool IsThere(KeyValuePair<string, ListedFile> file) => file.Value.Content
             == (contents.GetValueOrDefault(file.Key) ?? (contents[file.Key] = tree.ContentOf(file.Key)));
@@ -81,7 +81,9 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     /// <param name="offered">The files of a client, if the edits are wanted.</param>
     public DirectoryFacts? Examine(string path, FileListing? offered) => With(path, (tree, record) =>
     {
-        var plan = PlanOf(path, tree, record);
+        if (offered is not null && NoteSenders(path, record, offered))
+            Save(path, record);
+        var plan = PlanOf(path, tree, record, offered);
         var edits = offered is null ? null : plan.Edits(offered.Files, [""]);
         var access = AccessPlanOf(tree, record).Changes(offered?.Chosen.Where(e => plan.Covers([""], e.Key)) ?? []);
         // A journal stops the edits of a database, but not a chown.
@@ -95,12 +97,12 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         facts.HasEdits = changed is not null && edits.All(edit => tree.ContentOf(edit.Key) == edit.Value.Content);
         if (changed is not null)
             return facts;
-        facts.RemovedCount = plan.RemovedFiles(edits).Count();
         var lines = plan.Describe(edits).Concat(
             access.Where(e => !edits.ContainsKey(e.Key)).Select(e => AccessPlan.Describe(e.Key, e.Value))).ToList();
         (facts.Obstacle, facts.EditCount) = (plan.FindObstacle(edits) ?? "", lines.Count);
         facts.Edits.Add(lines.Take(FileLimits.EditsShown));
         facts.LacksAccess.Add(access.Keys);
+        facts.RemovedKept.Add(plan.RemovedFiles(edits).Intersect(record.Kept));
         facts.Skipped.Add(plan.Skipped(offered!.Files));
         return facts;
     });
@@ -114,8 +116,9 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             return null;
         if (volumes.Identify(name) is null || volumes.PathOf(name) is var path && !Directory.Exists(path))
             return null;
-        var sent = With(path, (tree, record) => PlanOf(path, tree, record).FindChanged() is not null
-            ? new DataSurvey { IsData = true } : new DataSurvey { IsEmpty = HasOnly(tree, record.Files.Keys, part) });
+        var sent = With(path, (tree, record) => PlanOf(path, tree, record) is var plan && plan.FindChanged() is null
+            ? new DataSurvey { IsEmpty = HasOnly(tree, plan.Followed.ToHashSet(), part) }
+            : new DataSurvey { IsData = true });
         using var whole = SharedTree.Open(path);
         return sent is null || (sent.IsData && part.Length > 0)
             ? new DataSurvey { IsEmpty = HasOnly(whole, [], part) } : sent;
@@ -144,9 +147,10 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     public void Update(string path, IReadOnlyList<string> sources, string version, byte[] archive) =>
         With(path, (tree, record) =>
         {
-            var offered = ListingOf(archive);
-            NoteArrived(record, PlanOf(path, tree, record).FindArrived(offered));
-            var plan = PlanOf(path, tree, record);
+            var listing = ListingOf(archive);
+            NoteSenders(path, record, listing);
+            NoteArrived(record, PlanOf(path, tree, record, listing).FindArrived(listing.Files));
+            var (plan, offered) = (PlanOf(path, tree, record, listing), listing.Files);
             var parts = sources.Select(source => Within(path, source)).ToList();
             var edits = plan.Edits(offered, parts);
             if ((edits.Count > 0 && plan.FindConflict(edits) is not null) || plan.FindObstacle(edits) is not null
@@ -154,6 +158,8 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
                 return record;
             KeepRemoved(path, tree, [.. plan.RemovedFiles(edits)]);
             ForgetAccess(record, edits);
+            record.Kept.Clear();
+            record.Kept.Add(plan.Kept);
             // After a crash, the directory has neither the old version nor the new one.
             SetVersion(path, record, sources, "");
             var update = new DirectoryUpdate(tree, record, () => Save(path, record));
@@ -198,6 +204,14 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         where each.Chosen is not null
         select KeyValuePair.Create(each.Name, AccessPlan.Of(each.Chosen!.Uid, each.Chosen.Gid, each.Chosen.Mode));
 
+    private static bool NoteSenders(string path, SentDirectory record, FileListing offered)
+    {
+        var changes = FileSenders.FindNew(path, record.Files, offered);
+        foreach (var (name, sender) in changes)
+            record.Files[name].Sender = sender;
+        return changes.Count > 0;
+    }
+
     private static void NoteArrived(SentDirectory record, List<(string Name, ListedFile Next)> arrived)
     {
         foreach (var (name, next) in arrived)
@@ -210,7 +224,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     private string ArrivalOf(string path) => volumes.Identify(path)?.Arrival ?? "";
 
     // Programs and images often make empty directories, which are no data.
-    private static bool HasOnly(SharedTree tree, ICollection<string> sent, string part) =>
+    private static bool HasOnly(SharedTree tree, HashSet<string> sent, string part) =>
         HoldsForAll(tree, part, (name, status) => status?.Kind == FileKind.Directory || sent.Contains(name));
 
     private static bool HoldsForAll(SharedTree tree, string part, Func<string, FileStatus?, bool> condition)
@@ -245,13 +259,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         return update.End() && isSwapped;
     }
 
-    private static Dictionary<string, ListedFile> ListingOf(byte[] archive)
-    {
-        using var tar = new MemoryStream(archive);
-        return ArchiveListing.Of(tar).ToDictionary(
-            entry => entry.Name, entry => new ListedFile { Content = entry.Content, Mode = entry.Mode },
-            StringComparer.Ordinal);
-    }
+    private static FileListing ListingOf(byte[] archive) => DirectoryListing.Of(ArchiveListing.Of(archive));
 
     private static string VersionOf(SentDirectory record, string source) =>
         record.Versions.GetValueOrDefault(source, record.Version);
@@ -276,12 +284,15 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         Save(path, record);
     }
 
-    private DirectoryPlan PlanOf(string path, SharedTree tree, SentDirectory record) => new(
-        record.Files, tree.ContentOf, tree.EntriesOf,
-        [
-            .. volumes.Paths.All.Where(inner => inner.Path != path && DataPaths.IsWithin(inner.Path, path))
-                .Select(inner => Within(path, inner.Path)),
-        ]);
+    private DirectoryPlan PlanOf(string path, SharedTree tree, SentDirectory record, FileListing? offered = null)
+    {
+        var mounted = volumes.Paths.All.Where(inner => inner.Path != path && DataPaths.IsWithin(inner.Path, path))
+            .Select(inner => Within(path, inner.Path));
+        return new DirectoryPlan(record.Files, tree.ContentOf, tree.EntriesOf, [.. mounted])
+        {
+            Kept = offered is null ? [.. record.Kept] : FileSenders.FindKept(record.Files, offered),
+        };
+    }
 
     private T? With<T>(string path, Func<SharedTree, SentDirectory, T> use) where T : class
     {

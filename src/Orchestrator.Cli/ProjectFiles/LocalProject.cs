@@ -41,7 +41,7 @@ internal static class LocalProject
         return $"{parts[0].Split(':')[0]}/{path}".TrimEnd('/').ToLowerInvariant();
     }
 
-    private static bool IsInRepository(string? directory) => directory is not null
+    public static bool IsInRepository(string? directory) => directory is not null
         && (Path.Exists(Path.Combine(directory, ".git")) || IsInRepository(Path.GetDirectoryName(directory)));
 
     // Without an answer the directory alone tells the project, so a missing or slow git stops no apply.

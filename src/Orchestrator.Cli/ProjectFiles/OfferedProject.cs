@@ -90,18 +90,24 @@ internal sealed class OfferedProject
         offered.Place = path.Place;
         try
         {
-            var owners = offered.Delivery is Delivery.WritableDirectory or Delivery.WritableFile
-                ? CheckoutOwners.Of(stack, offered, path.Project) : null;
+            var files = offered.Delivery == Delivery.WritableDirectory ? new TrackedFiles(path) : null;
+            var mark = files is null && offered.Delivery != Delivery.WritableFile ? null
+                : MarkOf(CheckoutOwners.Of(stack, offered, path.Project), files);
             if (HasFiles(path.Local, offered.Delivery))
-                Add(offered, path, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered), owners));
+                Add(offered, path, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered), mark));
             else if (Directory.Exists(path.Local))
-                AddEmpty(offered, path, owners);
+                AddEmpty(offered, path, mark);
+            if (files is not null && offered.Listing is { } listing)
+                AddRemoved(listing, files);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             offered.Problem = e.Message.TrimEnd('.');
         }
     }
+
+    private static Func<TarEntry, TarEntry> MarkOf(CheckoutOwners owners, TrackedFiles? files) =>
+        entry => owners.Mark(files?.Mark(entry) ?? entry);
 
     private static bool MountsGit(OfferedPath offered) =>
         offered.Sources.Any(source => DataPaths.IsWithin(source, $"{offered.Path}/.git"));
@@ -137,11 +143,11 @@ internal sealed class OfferedProject
             offered.Archive = UnsafeByteOperations.UnsafeWrap(archive);
     }
 
-    private void AddEmpty(OfferedPath offered, ProjectPath path, CheckoutOwners? owners)
+    private void AddEmpty(OfferedPath offered, ProjectPath path, Func<TarEntry, TarEntry>? mark)
     {
         try
         {
-            var archive = ProjectArchive.Pack(path.Local, path.Project, owners: owners);
+            var archive = ProjectArchive.Pack(path.Local, path.Project, mark: mark);
             offered.EmptyArchive = UnsafeByteOperations.UnsafeWrap(archive);
             AddListing(offered, archive);
         }
@@ -153,14 +159,25 @@ internal sealed class OfferedProject
 
     private void AddListing(OfferedPath offered, byte[] archive)
     {
-        var bytesLeft = FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0);
-        DirectoryListing.Add(offered, [.. ArchiveListing.Of(new MemoryStream(archive))], bytesLeft);
+        var bytesLeft = ListingBytesLeft();
+        DirectoryListing.Add(offered, DirectoryListing.Of(ArchiveListing.Of(archive)), bytesLeft);
         foreach (var (name, _, chosen) in ChosenAccess.List(archive))
             if (chosen is not null)
                 offered.Listing?.Chosen[name] = AccessPlan.Of(chosen.Uid, chosen.Gid, chosen.Mode);
         if (offered.Listing?.CalculateSize() > bytesLeft)
             offered.Listing.Chosen.Clear();
     }
+
+    // The history may take only half of the room, because the lists of further directories matter more.
+    private void AddRemoved(FileListing listing, TrackedFiles files)
+    {
+        listing.RemovedInGit.Add(files.FindRemoved());
+        if (ListingBytesLeft() < FileLimits.ListingBytesMost / 2)
+            listing.RemovedInGit.Clear();
+    }
+
+    private int ListingBytesLeft() =>
+        FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0);
 
     private async Task UploadAsync(Session session, string path, CancellationToken cancellation)
     {

@@ -14,12 +14,12 @@ internal static class ProjectArchive
     /// <exception cref="IOException">The files are too large, or a link leaves the project.</exception>
     /// <exception cref="UnauthorizedAccessException">A file cannot be read.</exception>
     /// <param name="withGit">The project's own repository is usually left out, because it can hold credentials.</param>
-    /// <param name="owners">Marks the entries of a writable path.</param>
-    public static byte[] Pack(string path, string project, bool withGit = false, CheckoutOwners? owners = null)
+    /// <param name="mark">Marks the entries of a writable path.</param>
+    public static byte[] Pack(string path, string project, bool withGit = false, Func<TarEntry, TarEntry>? mark = null)
     {
         using var tar = new MemoryStream();
         // All files are listed first, so that a huge directory is refused without being read.
-        var entries = List(path, project, withGit).Select(each => (each.File, owners?.Mark(each.Entry) ?? each.Entry));
+        var entries = List(path, project, withGit).Select(each => (each.File, mark?.Invoke(each.Entry) ?? each.Entry));
         LocalEntries.Pack([.. entries], tar);
         CheckLimits(tar.Length, 0);
         return tar.ToArray();
@@ -44,7 +44,7 @@ internal static class ProjectArchive
     {
         const uint groupAndOthersWrite = 0x12;
         var (_, entry, chosen) = ChosenAccess.List(archive).Single();
-        var (_, content, mode) = ArchiveListing.Of(new MemoryStream(archive)).Single();
+        var (_, content, mode, _) = ArchiveListing.Of(archive).Single();
         // People take such a file over with a chown to themselves, which leaves no mark.
         var isOfRoot = entry.Uid == 0 && TopOf(project).Uid != 0;
         var text = FormattableString.Invariant($"{content} {mode | groupAndOthersWrite} {isOfRoot}");

@@ -30,7 +30,7 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
             ?? SentMounts.FilesOf(_mounts, PrivatePaths.Of(stack, path.Path));
         return current?.Delivery == path.Delivery
             && (IsEqual(path, path.Path, current) == true || (IsSameFile(path) && !path.HasChosenAccess))
-            && !answers.LacksAccess(path.Path, path.Path)
+            && !answers.NeedsNewVersion(path.Path, path.Path)
             && Open(current.Version) is not { Archive.IsEmpty: true, BlobDigest: "" } ? current.Version : null;
     }
 
@@ -51,7 +51,7 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
             || own is not { Delivery: Delivery.WritableDirectory })
             return decision.Files;
         var stays = files.Version != offered || decision.Skipped.Contains(source, StringComparer.Ordinal)
-            || (!answers.LacksAccess(path.Path, source)
+            || (!answers.NeedsNewVersion(path.Path, source)
                 && (IsEqual(path, source, own) ?? files.Equals(CurrentOf(path))));
         return stays ? own : files;
     }
@@ -83,12 +83,8 @@ internal sealed class DirectoryVersions(ClusterState state, string stack, Func<D
     {
         try
         {
-            if (stored is not { Archive.IsEmpty: false })
-                return null;
-            var listing = new FileListing();
-            foreach (var (name, content, mode) in ArchiveListing.Of(new MemoryStream(stored.Archive.ToByteArray())))
-                listing.Files[name] = new ListedFile { Content = content, Mode = mode };
-            return listing;
+            return stored is { Archive.IsEmpty: false }
+                ? DirectoryListing.Of(ArchiveListing.Of(stored.Archive.ToByteArray())) : null;
         }
         catch (Exception e) when (e is InvalidDataException or IOException)
         {

@@ -25,7 +25,7 @@ internal sealed class ResolvedFiles
     public void Add(OfferedPath offered, SendingDecision decision)
     {
         var path = offered.Path;
-        Edits.Add(new PathEdits(path, offered.Digest.ToBase64(), decision.Stuck, decision.RemovedCount));
+        Edits.Add(new PathEdits(path, offered.Digest.ToBase64(), decision.Stuck));
         Warnings.AddRange(decision.Warnings.Except(decision.Stuck));
         Answer.Awaited.Add(decision.Awaited);
         Answer.Missed.MergeFrom(decision.Missed);

@@ -50,7 +50,10 @@ internal static class TextOffer
     private static void Fill(OfferedPath offered, TextProject project, ProjectPath path, int room)
     {
         var (files, kind) = (project.FilesAt(path), KindOf(project, path));
-        var archive = Pack(kind == LocalKind.File ? [("file", files[0].Value)] : ListDirectory(path.Local, files));
+        var isWritable = offered.Delivery == Delivery.WritableDirectory;
+        var archive = Pack(
+            kind == LocalKind.File ? [("file", files[0].Value)] : ListDirectory(path.Local, files),
+            isWritable ? FileSenders.Text : FileSenders.Unknown);
         offered.Place = path.Place;
         if (archive.Length > Math.Min(room, FileLimits.SmallBytesMost))
         {
@@ -58,9 +61,8 @@ internal static class TextOffer
                 + $"{Amount.Bytes(FileLimits.AllSmallBytesMost)} for all; larger files need `configs` or `orc apply`";
             return;
         }
-        var isWritable = offered.Delivery == Delivery.WritableDirectory;
         if (isWritable)
-            DirectoryListing.Add(offered, [.. ArchiveListing.Of(new MemoryStream(archive))], int.MaxValue);
+            DirectoryListing.Add(offered, DirectoryListing.Of(ArchiveListing.Of(archive)), int.MaxValue);
         if (kind != LocalKind.Missing)
             Add(offered, archive);
         else if (isWritable)
@@ -89,19 +91,20 @@ internal static class TextOffer
         return entries.Select(entry => (entry.Key, entry.Value)).Prepend((".", null));
     }
 
-    private static byte[] Pack(IEnumerable<(string Name, string? Text)> entries)
+    private static byte[] Pack(IEnumerable<(string Name, string? Text)> entries, uint sender)
     {
         using var tar = new MemoryStream();
         var writer = new TarWriter(tar);
         foreach (var (name, text) in entries)
         {
             var bytes = Encoding.UTF8.GetBytes(text ?? "");
-            writer.Add(new TarEntry
+            var entry = new TarEntry
             {
                 Kind = text is null ? TarEntryKind.Directory : TarEntryKind.Regular, Size = bytes.Length,
                 Name = Encoding.UTF8.GetBytes(name), LinkName = [], Uid = 0, Gid = 0, ModifiedSeconds = 0,
                 Mode = text is null or ['#', '!', ..] ? Executable : Readable,
-            });
+            };
+            writer.Add(ArchiveListing.WithSender(entry, sender));
             if (bytes.Length > 0)
                 writer.WriteData(bytes);
         }

@@ -1,46 +1,18 @@
 using Orchestrator.Model.Findings;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Finds edits of a project's files that would not arrive, and those that would delete other people's files.
-/// </summary>
+/// <summary>Finds edits of a project's files that would not arrive.</summary>
 internal sealed class FileChecks(StackChange stack, ILookup<string, WrittenData> records, ChangeFacts facts)
 {
     private const string SendNothing = "add x-orc-send: false to the mount if the node's files are the right ones";
 
-    public IEnumerable<ChangeFinding> Find() => stack.IsReturn ? stack.Services.SelectMany(OfReturn)
-        : facts.Edits.SelectMany(edits => Stuck(edits).Concat(Deleted(edits)));
+    public IEnumerable<ChangeFinding> Find() =>
+        stack.IsReturn ? stack.Services.SelectMany(OfReturn) : facts.Edits.SelectMany(Stuck);
 
     private IEnumerable<ChangeFinding> Stuck(PathEdits edits) => edits.Stuck.Select(problem =>
         stack.Create(FindingKind.StuckEdit, "", edits.Path, problem, SendNothing).Identify(edits.Version));
-
-    // People delete their own files on purpose. Another checkout may lack files only because Git ignores them.
-    private IEnumerable<ChangeFinding> Deleted(PathEdits edits) =>
-        from user in stack.State.Stacks.GetValueOrDefault(stack.Name) is { } found && edits.RemovedCount > 0
-            ? SendersOf(found, edits.Path) : []
-        where user.Length > 0 && user != stack.Put?.AppliedBy
-        select stack.Create(
-            FindingKind.DeletedFiles, "", edits.Path,
-            $"the apply would delete {edits.RemovedCount} of the files in {edits.Path}, which the last apply of "
-            + $"{user} had",
-            $"add the files to this project, or {SendNothing}").Identify(edits.Version);
-
-    // The last apply may have lacked the directory, so the apply that has brought the present files counts, too.
-    private IEnumerable<string> SendersOf(Stack known, string path)
-    {
-        var present = VersionIn(known.Spec, path);
-        var first = EarlierApplies.Of(stack.State, known).Reverse()
-            .TakeWhile(apply => present is not null && VersionIn(apply.Spec, path) == present).TakeLast(1);
-        return ApplyOrigins.Of(stack.State, known).Where(origin => origin.SendsFiles()).Take(1)
-            .Select(origin => origin.User)
-            .Union(first.Select(apply => apply.User).Where(user => user != StackHistories.RunningUser));
-    }
-
-    private static string? VersionIn(StackSpec spec, string path) => spec.Services
-        .SelectMany(service => service.Container.Mounts).FirstOrDefault(mount => mount.Files?.Path == path)
-        ?.Files.Version;
 
     private IEnumerable<ChangeFinding> OfReturn(ServiceChange service) =>
         from mount in service.After.Container.Mounts

@@ -31,7 +31,7 @@ public static class OpenQuestions
         from question in stack.Questions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
         let shown = OfSharedPath(state, service, question)
-            ?? OfUnsetVariable(stack, question) ?? OfDeletedFiles(question, nowMs)
+            ?? OfUnsetVariable(stack, question)
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, service, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs) ?? OfSharedAddress(state, stack, question)
             ?? MountQuestions.Find(state, service, question, nowMs)
@@ -101,17 +101,6 @@ public static class OpenQuestions
         {
             Problem = $"a value of stack {stack.Name} is empty, because {question.Subject} is no longer set",
             Remedy = $"apply the stack with that variable, or write ${{{question.Subject}:-}} if it may be empty",
-        };
-    }
-
-    private static Finding? OfDeletedFiles(OpenQuestion question, long nowMs)
-    {
-        if (question.Kind != FindingKind.DeletedFiles.Name || nowMs - question.AtMs >= DayMs)
-            return null;
-        return new Finding
-        {
-            Problem = $"an apply has deleted files in {question.Subject} that another user had sent",
-            Remedy = $"they stay for a day, and orc volume replaced {question.Subject} lists them",
         };
     }
 

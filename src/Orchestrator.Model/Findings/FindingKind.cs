@@ -89,10 +89,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "other-password", RiskKind.OtherPassword,
         "A generated secret gets another value, or a database with data gets a new generated secret.");
 
-    public static readonly FindingKind DeletedFiles = Question(
-        "deleted-files", RiskKind.DeletedFiles,
-        "An apply deletes project files that another user has sent. They stay for a day.");
-
     public static readonly FindingKind EarlierJob = Question(
         "earlier-job", RiskKind.EarlierJob, "A rollback runs the earlier version of a job, such as a migration.");
 

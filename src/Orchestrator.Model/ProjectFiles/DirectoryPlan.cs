@@ -25,10 +25,16 @@ public sealed class DirectoryPlan(
             .Where(directory => !sent.Keys.Any(name => IsBelow(name, directory))),
     ];
 
+    /// <summary>The sent entries that count as the node's own, as from <see cref="FileSenders.FindKept"/>.</summary>
+    public IReadOnlySet<string> Kept { get; init; } = new HashSet<string>();
+
+    /// <summary>The sent entries that follow the versions.</summary>
+    public IEnumerable<string> Followed => sent.Keys.Where(name => !Kept.Contains(name));
+
     /// <summary>Returns an entry that was sent and has another content now. Owners, modes and times do not count,
     /// because many images change them at each start.</summary>
     public string? FindChanged() =>
-        sent.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => contentOf(name) != sent[name].Content)
+        Followed.Order(StringComparer.Ordinal).FirstOrDefault(name => contentOf(name) != sent[name].Content)
         ?? FindJournaled();
 
     /// <summary>Returns an entry that both a container and the edits change. A file with a journal stands for the
@@ -42,6 +48,7 @@ public sealed class DirectoryPlan(
     public List<(string Name, ListedFile Next)> FindArrived(IReadOnlyDictionary<string, ListedFile> offered) =>
     [
         .. from old in sent
+           where !Kept.Contains(old.Key)
            let next = offered.GetValueOrDefault(old.Key) ?? new ListedFile()
            where next.Content != old.Value.Content && contentOf(old.Key) == next.Content
            select (old.Key, next),
@@ -54,7 +61,7 @@ public sealed class DirectoryPlan(
         IReadOnlyDictionary<string, ListedFile> offered, IReadOnlyList<string> parts)
     {
         var edits = new SortedDictionary<string, ListedFile>(StringComparer.Ordinal);
-        foreach (var name in sent.Keys.Except(FindKeptDirectories(offered)).Union(offered.Keys, StringComparer.Ordinal))
+        foreach (var name in Followed.Except(FindKeptDirectories(offered)).Union(offered.Keys, StringComparer.Ordinal))
         {
             var (old, next) = (sent.GetValueOrDefault(name), offered.GetValueOrDefault(name) ?? new ListedFile());
             var leadsToPart = old is null && parts.Any(part => IsBelow(part, name) && !IsSkipped(name));
@@ -119,7 +126,7 @@ public sealed class DirectoryPlan(
         return [.. empty.Where(name => WithParents(name).All(Stays))];
     }
 
-    private static IEnumerable<string> WithParents(string name)
+    internal static IEnumerable<string> WithParents(string name)
     {
         for (; name.Length > 0; name = name[..Math.Max(0, name.LastIndexOf('/'))])
             yield return name;
@@ -130,13 +137,15 @@ public sealed class DirectoryPlan(
         (from directory in sent.Where(entry => entry.Value.Content == Directory).Select(entry => entry.Key).Append("")
          from added in entriesOf(directory).Where(name => !sent.ContainsKey(name))
          from ending in s_journalEndings
-         where added.EndsWith(ending, StringComparison.Ordinal) && sent.ContainsKey(added[..^ending.Length])
+         where added.EndsWith(ending, StringComparison.Ordinal) && IsFollowed(added[..^ending.Length])
          select added[..^ending.Length]).Order(StringComparer.Ordinal).FirstOrDefault();
 
     private string? FindDatabaseOf(string journal) => s_journalEndings
         .Where(ending => journal.EndsWith(ending, StringComparison.Ordinal))
         .Select(ending => journal[..^ending.Length]).Where(name => name is not ("" or [.., '/']))
-        .FirstOrDefault(name => !sent.ContainsKey(name) && contentOf(name) is not ("" or Directory));
+        .FirstOrDefault(name => !IsFollowed(name) && contentOf(name) is not ("" or Directory));
+
+    private bool IsFollowed(string name) => sent.ContainsKey(name) && !Kept.Contains(name);
 
     private bool IsSkipped(string name) => _beganEmpty.Exists(empty => DataPaths.IsWithin(name, empty));
 
@@ -154,5 +163,5 @@ public sealed class DirectoryPlan(
         name.Length > directory.Length && DataPaths.IsWithin(name, directory);
 
     private bool IsInUse(string directory) => IsMounted(directory) || entriesOf(directory)
-        .Any(name => !sent.TryGetValue(name, out var entry) || (entry.Content == Directory && IsInUse(name)));
+        .Any(name => !IsFollowed(name) || (sent[name].Content == Directory && IsInUse(name)));
 }

@@ -45,7 +45,6 @@ public sealed class Following(
         {
             Stuck = [.. Stuck(isNew).Distinct(StringComparer.Ordinal)],
             Edits = isNew ? EditsOf(behind) : [],
-            RemovedCount = behind.Select(node => FactsOf(node)!.RemovedCount).DefaultIfEmpty().Max(),
             Awaited = [.. behind.Select(KeyOf)],
             Missed = _holders.Where(node => (Lacks(node) || IsSilent(node)) && RunsOffered(node)).DistinctBy(KeyOf)
                 .ToDictionary(KeyOf, WhyMissed, StringComparer.Ordinal),

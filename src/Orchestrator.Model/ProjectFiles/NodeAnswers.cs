@@ -30,9 +30,12 @@ public sealed record NodeAnswers(IReadOnlyDictionary<string, ExaminePathsRespons
     public PathFacts? FactsOf(Node node, string path) =>
         ByNodeId.GetValueOrDefault(node.Id)?.Facts.GetValueOrDefault(path);
 
-    /// <summary>Returns whether a node lacks a chosen owner or mode within one source of a directory.</summary>
-    public bool LacksAccess(string path, string source) => ByNodeId.Values
-        .SelectMany(answer => answer.Facts.GetValueOrDefault(path)?.Directory?.LacksAccess ?? [])
+    /// <summary>Returns whether a node needs an edit within one source of a directory, even if the offer has the files
+    /// of the present version. It may lack a chosen owner or mode, or keep a file that this checkout has deleted.
+    /// </summary>
+    public bool NeedsNewVersion(string path, string source) => ByNodeId.Values
+        .Select(answer => answer.Facts.GetValueOrDefault(path)?.Directory).OfType<DirectoryFacts>()
+        .SelectMany(facts => facts.LacksAccess.Concat(facts.RemovedKept))
         .Any(name => DataPaths.IsWithin($"{path}/{name}", source));
 
     internal static string Names(IEnumerable<string> hostnames)

@@ -18,9 +18,6 @@ public sealed record SendingDecision(SentFiles? Files, IReadOnlyList<string> War
     /// <summary>Those of the warnings which say that an edit does not arrive.</summary>
     public IReadOnlyList<string> Stuck { get; init; } = [];
 
-    /// <summary>The number of files that the edits delete on a node.</summary>
-    public int RemovedCount { get; init; }
-
     /// <summary>The sources within a writable directory that get no files.</summary>
     public IReadOnlyList<string> Skipped { get; init; } = [];
 }

@@ -9,10 +9,6 @@ public static class ApplyOrigins
     public static IReadOnlyList<ApplyOrigin> Of(ClusterState state, Stack stack) =>
         Of(stack, state.Histories.GetValueOrDefault(stack.Name));
 
-    /// <summary>Returns whether such an apply brings the files of a project.</summary>
-    internal static bool SendsFiles(this ApplyOrigin origin) =>
-        origin is { IsEdit: false, Way: not (ApplyWay.Text or ApplyWay.Docker) };
-
     /// <summary>Returns the origins after an apply. A rollback comes from the cluster itself, so it adds none.
     /// </summary>
     internal static IEnumerable<ApplyOrigin> After(Draft draft, Stack? known, PutStack put)

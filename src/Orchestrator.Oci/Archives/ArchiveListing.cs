@@ -11,15 +11,20 @@ public static class ArchiveListing
     private const int HashBytes = 16;
     private const uint ModesWithoutSetId = 0x3ff;
 
-    /// <summary>Lists the files, links and directories below the top. Of equal names, only the first counts.</summary>
+    /// <summary>Lists the files, links and directories. The top has the empty name. Of equal names, only the first
+    /// counts.</summary>
     /// <exception cref="InvalidDataException">The archive is malformed.</exception>
-    public static IEnumerable<(string Name, string Content, uint Mode)> Of(Stream tar)
+    public static IEnumerable<(string Name, string Content, uint Mode, uint Sender)> Of(byte[] tar)
     {
-        var (reader, names) = (new TarReader(tar), new HashSet<string>(StringComparer.Ordinal) { "" });
+        var (reader, names) = (new TarReader(new MemoryStream(tar)), new HashSet<string>(StringComparer.Ordinal));
         while (reader.Next() is { } entry)
             if (ContentOf(entry, reader) is { } content && names.Add(NameOf(entry)))
-                yield return (NameOf(entry), content, entry.Mode & ModesWithoutSetId);
+                yield return (NameOf(entry), content, entry.Mode & ModesWithoutSetId, entry.DeviceMajor);
     }
+
+    /// <summary>Marks an entry with the number of its sender, in a field that only devices use. The mark is a part of
+    /// the tar's digest, so no checkout gets a version that has the rights of another one.</summary>
+    public static TarEntry WithSender(TarEntry entry, uint sender) => entry with { DeviceMajor = sender };
 
 #pragma warning disable CA1416 // This method of the project Linux only handles text, so it works on each system.
     public static string NameOf(TarEntry entry) => ByteName.Clean(entry.DisplayName);

@@ -151,6 +151,7 @@ public sealed class SentAccessTests : IDisposable
                 Uid = uint.Parse(parts[1].TrimEnd('!'), CultureInfo.InvariantCulture),
                 Mode = Convert.ToUInt32(parts[2].TrimEnd('!'), 8),
             };
+            entry = ArchiveListing.WithSender(entry, FileSenders.Git);
             writer.Add(ChosenAccess.Mark(entry, parts[1].EndsWith('!'), hasGroup: false, parts[2].EndsWith('!')));
             writer.WriteData(content);
         }
@@ -161,7 +162,7 @@ public sealed class SentAccessTests : IDisposable
     private static FileListing ListingOf(string tree)
     {
         var offered = new OfferedPath();
-        DirectoryListing.Add(offered, [.. ArchiveListing.Of(new MemoryStream(Pack(tree)))], int.MaxValue);
+        DirectoryListing.Add(offered, DirectoryListing.Of(ArchiveListing.Of(Pack(tree))), int.MaxValue);
         foreach (var (name, _, chosen) in ChosenAccess.List(Pack(tree)).Where(each => each.Chosen is not null))
             offered.Listing.Chosen[name] = AccessPlan.Of(chosen!.Uid, chosen.Gid, chosen.Mode);
         return offered.Listing;

@@ -1,4 +1,3 @@
-using System.Formats.Tar;
 using System.Text;
 using CsCheck;
 using Orchestrator.Agent.ProjectFiles;
@@ -12,7 +11,8 @@ using FileSystem = Orchestrator.Linux.FileSystem;
 namespace Orchestrator.Tests.Agent.ProjectFiles;
 
 /// <summary>A writable directory follows its versions, and keeps all that containers have written.</summary>
-/// <remarks>A tree is a text: "d/" is a directory, "a=1" a file with its content, and "l>a" a link.</remarks>
+/// <remarks>A tree is a text: "d/" is a directory, "a=1" a file with its content, and "l>a" a link. Git tracks
+/// the entries, except for those with a sender such as "a=1@ann". The entry "./@ann" names the checkout.</remarks>
 public sealed class SentDirectoryTests : IDisposable
 {
     private const string First = "a=1 b=1 d/ d/c=1 e/ e/f=1 g=1 l>a", Second = "a=2 d/ d/c=1 d/n=2 e=2 g/ g/h=2 l>e";
@@ -64,7 +64,6 @@ public sealed class SentDirectoryTests : IDisposable
     public void Deleted_files_become_replaced_files_and_return_beside_the_newer_ones()
     {
         Fill(First);
-        Assert.Equal(5, Directories.Examine(Config, ListingOf("a=2"))!.RemovedCount);
         Update("a=2");
         Write("b=own");
 
@@ -75,6 +74,70 @@ public sealed class SentDirectoryTests : IDisposable
 
         Assert.Equal((Config, true), (kept.Volume, kept.IsPart));
         Assert.Equal(Sorted("a=2 b=own d/ d/c=1 e/ e/f=1 g=1 l>a"), Tree());
+    }
+
+    [Theory]
+    [InlineData("./@ci page=2", "page=2 up/ up/photo=1")]
+    [InlineData("./@ann page=2", "page=2")]
+    public void Only_its_own_checkout_removes_a_file_that_git_does_not_track(string next, string result)
+    {
+        Fill("./@ann old=1 page=1 up/ up/photo=1@ann");
+
+        Update(next);
+
+        Assert.Equal(result, Tree());
+    }
+
+    [Fact]
+    public void A_clone_that_only_lacks_ignored_files_has_no_edits()
+    {
+        Fill("./@ann page=1 up/ up/photo=1@ann");
+
+        Assert.Equal(0, Directories.Examine(Config, ListingOf("./@ci page=1"))!.EditCount);
+    }
+
+    [Fact]
+    public void A_kept_file_is_data_of_the_node_until_its_checkout_edits_or_removes_it()
+    {
+        Fill("./@ann a=1@ann b=1@ann page=1");
+        Update("./@ci page=2");
+        Assert.Equal(new DataSurvey(), Directories.Survey(Config));
+        Assert.Equal(["b"], Directories.Examine(Config, ListingOf("./@ann a=2@ann page=2"))!.RemovedKept);
+
+        Update("./@ann a=2@ann page=2");
+
+        Assert.Equal("a=2 page=2", Tree());
+        Assert.True(Directories.Survey(Config)!.IsEmpty);
+    }
+
+    [Fact]
+    public void A_kept_database_in_use_stops_no_edit_of_a_clone()
+    {
+        Fill("./@ann app.db=1@ann page=1");
+        Write("app.db=x app.db-wal=x");
+
+        Update("./@ci page=2");
+
+        Assert.Equal("app.db-wal=x app.db=x page=2", Tree());
+    }
+
+    [Fact]
+    public void A_file_that_was_committed_after_its_apply_leaves_with_a_later_commit()
+    {
+        Fill("./@ann old=1@ann photo=1@ann");
+        Directories.Examine(Config, ListingOf("./@ci old=1"));
+
+        Update("./@ci page=1");
+
+        Assert.Equal("page=1 photo=1", Tree());
+    }
+
+    [Fact]
+    public void A_file_takes_no_place_of_a_directory_with_kept_files()
+    {
+        Fill("./@ann up/ up/photo=1@ann");
+
+        Assert.Contains("has files in up", Directories.Examine(Config, ListingOf("./@ci up=1"))!.Obstacle);
     }
 
     [Fact]
@@ -330,34 +393,37 @@ public sealed class SentDirectoryTests : IDisposable
 
     private static string Sorted(string tree) => string.Join(' ', Parts(tree).Order(StringComparer.Ordinal));
 
-    private static FileListing ListingOf(string tree)
-    {
-        var listing = new FileListing();
-        foreach (var (name, content, mode) in ArchiveListing.Of(new MemoryStream(Pack(tree))))
-            listing.Files[name] = new ListedFile { Content = content, Mode = mode };
-        return listing;
-    }
+    private static FileListing ListingOf(string tree) => DirectoryListing.Of(ArchiveListing.Of(Pack(tree)));
 
     private static byte[] Pack(string tree)
     {
         using var tar = new MemoryStream();
-        var user = FileSystem.Status("/proc/self/.")!.Value;
-        using (var writer = new System.Formats.Tar.TarWriter(tar, leaveOpen: true))
-            foreach (var entry in Parts(tree).Select(EntryOf))
-            {
-                (entry.Uid, entry.Gid) = ((int)user.Uid, (int)user.Gid);
-                writer.WriteEntry(entry);
-            }
+        var writer = new TarWriter(tar);
+        foreach (var part in Parts(tree).Select(part => part.Split('@')))
+        {
+            var sender = part is [_, var checkout] ? FileSenders.Of(checkout) : FileSenders.Git;
+            var entry = ArchiveListing.WithSender(EntryOf(part[0]), sender);
+            writer.Add(entry);
+            if (entry.Size > 0)
+                writer.WriteData(Encoding.UTF8.GetBytes(part[0].Split('=')[1]));
+        }
+        writer.Finish();
         return tar.ToArray();
     }
 
-    private static UstarTarEntry EntryOf(string part) => part.Split('=', '>') switch
+    private static TarEntry EntryOf(string part)
     {
-        [var name, var target] when part.Contains('>') => new(TarEntryType.SymbolicLink, name) { LinkName = target },
-        [var name, var text] =>
-            new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(Encoding.UTF8.GetBytes(text)) },
-        _ => new(TarEntryType.Directory, part),
-    };
+        var (user, words) = (FileSystem.Status("/proc/self/.")!.Value, part.Split('=', '>'));
+        var kind = part.Contains('>') ? TarEntryKind.SymbolicLink
+            : part.Contains('=') ? TarEntryKind.Regular : TarEntryKind.Directory;
+        return new TarEntry
+        {
+            Kind = kind, Name = Encoding.UTF8.GetBytes(words[0]), Uid = user.Uid, Gid = user.Gid, ModifiedSeconds = 0,
+            LinkName = kind == TarEntryKind.SymbolicLink ? Encoding.UTF8.GetBytes(words[1]) : [],
+            Mode = kind == TarEntryKind.Directory ? 0x1edu : 0x1a4u,
+            Size = kind == TarEntryKind.Regular ? words[1].Length : 0,
+        };
+    }
 
     private void Fill(string tree)
     {
@@ -388,7 +454,7 @@ public sealed class SentDirectoryTests : IDisposable
     private void Write(string tree)
     {
         Directory.CreateDirectory(Config);
-        foreach (var part in Parts(tree))
+        foreach (var part in Parts(tree).Select(part => part.Split('@')[0]))
             if (part.Split('>') is [var link, var target])
                 File.CreateSymbolicLink($"{Config}/{link}", target);
             else if (part.Split('=') is [var file, var text])
