@@ -43,7 +43,7 @@ internal sealed class HostData(ReviewFacts facts)
         + $"_file-{DockerHost.Hash(use.Mount.Source)[..8]}";
 
     /// <summary>Tells whether several stacks mount this very source.</summary>
-    public bool IsOfSeveral(DataMount mount) => FindSharers(mount).Where(use => use.Mount.Source == mount.Source)
+    private bool IsOfSeveral(DataMount mount) => FindSharers(mount).Where(use => use.Mount.Source == mount.Source)
         .DistinctBy(use => use.Stack.Origin).Count() > 1;
 
     /// <summary>Names the volumes and paths that no stack takes along.</summary>

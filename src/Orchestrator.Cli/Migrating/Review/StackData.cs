@@ -10,7 +10,7 @@ namespace Orchestrator.Cli.Migrating.Review;
 /// <param name="projectDirectory">The directory of the project's own files on the Docker host, or null.</param>
 internal sealed class StackData(StackDraft draft, string? projectDirectory)
 {
-    private const uint OthersRead = 0x4, GroupWrite = 0x10;
+    private const uint OthersRead = 0x4;
     private readonly List<PlannedData> _planned = [];
 
     public IReadOnlyList<PlannedData> Planned => _planned;
@@ -144,18 +144,11 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
             ("bind", mount.Propagation.Length > 0 ? Json.One("propagation", mount.Propagation) : null))!);
     }
 
-    // A project file belongs to one stack, and to the user who applies it. Only root can write to it in any case.
-    private bool NeedsVolume(DataMount mount, HostPath file)
-    {
-        if ((file.Mode & OthersRead) == 0 || !LinuxPaths.Here.CanStore(NameFile(mount), file.Mode))
-            return true;
-        var writers = Host.FindSharers(mount).Where(use => use.Mount.Source == mount.Source && use.Mount.IsWritable);
-        // A writable file that is no text is probably a database, which an apply must not replace.
-        if (writers.Any() && file.Content.AsSpan().Contains((byte)0))
-            return true;
-        return writers.Any(use => file.Uid != 0 || (file.Mode & GroupWrite) != 0 || Host.IsOfSeveral(mount)
-            || use.Workload.Present.Any(container => container.Host.HasValue("CapDrop")));
-    }
+    // A project file belongs to the user who applies it, and the next apply replaces it. So it cannot have the files
+    // that a container may have written.
+    private bool NeedsVolume(DataMount mount, HostPath file) =>
+        (file.Mode & OthersRead) == 0 || !LinuxPaths.Here.CanStore(NameFile(mount), file.Mode)
+        || Host.FindSharers(mount).Any(use => use.Mount.Source == mount.Source && use.Mount.IsWritable);
 
     private void AddFileInVolume(DataUse use, ServiceData service, bool isInDoubt)
     {

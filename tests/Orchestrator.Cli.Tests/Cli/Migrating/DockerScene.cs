@@ -58,7 +58,7 @@ internal sealed class DockerScene
             json["Mounts"]!.AsArray().Add(new JsonObject
             {
                 ["Type"] = isPath ? "bind" : "volume", [isPath ? "Source" : "Name"] = parts[0],
-                ["Destination"] = parts[1], ["RW"] = true,
+                ["Destination"] = parts[1], ["RW"] = parts is not [_, _, "ro"],
             });
             if (isPath)
                 Paths.TryAdd(parts[0], null);

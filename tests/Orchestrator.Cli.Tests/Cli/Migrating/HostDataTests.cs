@@ -36,15 +36,14 @@ public sealed class HostDataTests
     }
 
     [Theory]
-    [InlineData(0, 0, 0x1a4, MountType.Bind)]
-    [InlineData(0, 1000, 0x1b4, MountType.Volume)]
-    [InlineData(0, 0, 0x1b4, MountType.Volume)]
-    [InlineData(7, 0, 0x1a4, MountType.Volume)]
-    public void A_file_keeps_an_owner_that_gives_rights(uint uid, uint gid, uint mode, MountType type)
+    [InlineData(":ro", 0x1a4, MountType.Bind)]
+    [InlineData(":ro", 0x1a0, MountType.Volume)]
+    [InlineData("", 0x1a4, MountType.Volume)]
+    public void No_apply_replaces_a_file_that_is_writable_or_needs_its_owner(string access, uint mode, MountType type)
     {
-        var file = new HostPath(HostPathKind.File) { Uid = uid, Gid = gid, Mode = mode };
-        var scene = new DockerScene { UsualFile = file, Paths = { ["/srv/app.db"] = "" } };
-        scene.AddContainer("one", "app", "/srv/app.db:/app.db");
+        var file = new HostPath(HostPathKind.File) { Mode = mode };
+        var scene = new DockerScene { UsualFile = file, Paths = { ["/srv/state.json"] = "{}" } };
+        scene.AddContainer("one", "app", $"/srv/state.json:/state.json{access}");
 
         Assert.Equal(type, scene.Review("containers-one").Spec.Services[0].Container.Mounts.Single().Type);
     }

@@ -223,7 +223,8 @@ public sealed class StackReviewTests
     public void A_mounted_file_of_variables_arrives_unchanged()
     {
         var scene = new DockerScene { Paths = { ["/srv/shop/.env"] = "KEY=hunter2" } };
-        scene.AddProject("services: {web: {image: app:1, volumes: [./.env:/app/.env]}}", "/srv/shop/.env:/app/.env");
+        scene.AddProject(
+            "services: {web: {image: app:1, volumes: ['./.env:/app/.env:ro']}}", "/srv/shop/.env:/app/.env:ro");
 
         var review = scene.Review().Review;
 
