@@ -26,7 +26,8 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The directory of the programs that the next commands start. Null means those of this release.</summary>
     public string? Programs { get; set; }
 
-    public string Directory { get; private set; } = $"/tmp/orc-lab-{Guid.NewGuid():N}"[..21];
+    /// <summary>It is not below /tmp, because the projects of the laptop would get other paths on the nodes.</summary>
+    public string Directory { get; private set; } = $"/srv/orc-lab-{Guid.NewGuid():N}"[..21];
 
     /// <summary>The only directory of the lab that orc sees.</summary>
     public string Laptop => Path.Combine(Directory, "laptop");

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 . scripts/testing/suites.sh
 unset ORC_TEST_LABS
 shown=without_routine
-export ORC_LAB=${ORC_LAB:-/tmp/orc-test-lab} ORC_BIN=$PWD/out/plain
+export ORC_LAB=${ORC_LAB:-/srv/orc-test-lab} ORC_BIN=$PWD/out/plain
 tests=integration/Orchestrator.Integration
 
 scripts/setup.sh build test && scripts/images.sh busybox && scripts/runsc.sh >/dev/null &&

@@ -14,7 +14,7 @@ public static class ProjectHome
             .Where(mount => project.RelativePaths.Contains(mount.Source)).ToList();
         if (mounts.Count == 0)
             return project;
-        var home = HomePaths.Choose(known, project.Directory, mounts);
+        var home = HomePaths.Choose(known, project.Spec!.Name, project.Directory, mounts);
         var repository = new RepositoryMounts(project, known, home, mounts);
         var moved = (from source in mounts.Select(mount => mount.Source).Distinct()
                      let path = repository.PlaceOf(source)

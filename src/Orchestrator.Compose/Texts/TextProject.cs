@@ -56,7 +56,7 @@ public sealed class TextProject
 
     /// <summary>Returns whether the stack has files for a path that another way of applying has brought.</summary>
     public bool Borrows(ProjectPath mounted) => FilesAt(mounted).Count == 0
-        && !DataPaths.IsWithin(mounted.Source, DataPaths.TextRoot)
+        && (_cluster.Home.HasCheckout || !DataPaths.IsWithin(mounted.Source, DataPaths.TextRoot))
         && _cluster.Home.Mounts.Any(known => known.Source == mounted.Source);
 
     internal IEnumerable<KeyValuePair<string, string>> Mounted => Loaded.ProjectPaths.SelectMany(FilesAt);

@@ -10,9 +10,10 @@ public static class HomePaths
 
     /// <summary>Returns the directory that leads to most of the paths which the stack has. That is the recorded home,
     /// unless the compose file has moved within its project.</summary>
+    /// <param name="stack">The name of the stack.</param>
     /// <param name="directory">The directory of the compose file.</param>
     /// <param name="mounts">The relative mounts, with their paths below that directory or near it.</param>
-    public static string Choose(StackHome known, string directory, IReadOnlyList<HomeMount> mounts)
+    public static string Choose(StackHome known, string stack, string directory, IReadOnlyList<HomeMount> mounts)
     {
         // A copy has needed no permit, so it must not choose the place of data.
         if (mounts.All(mount => !mount.IsWritable))
@@ -20,8 +21,11 @@ public static class HomePaths
         int Weigh(string home) => known.Mounts
             .Where(each => mounts.Any(mount => Move(mount.Source, directory, home) == each.Source))
             .Sum(each => each.IsWritable ? WeightOfData : 1);
-        return (known.Path.Length > 0 ? [known.Path, directory] : Guess(known, directory, mounts).Prepend(directory))
-            .MaxBy(Weigh)!;
+        if (known.Path.Length > 0)
+            return new[] { known.Path, directory }.MaxBy(Weigh)!;
+        var best = Guess(known, directory, mounts).Prepend(directory).MaxBy(Weigh)!;
+        return Weigh(best) < WeightOfData && LosesData(best, directory, mounts)
+            ? LastingHome(stack, directory, mounts) : best;
     }
 
     /// <summary>Returns the path that lies to another directory as this one lies to its own, or null if there is none.
@@ -50,6 +54,17 @@ public static class HomePaths
         (mount.Type == MountType.Bind ? mount.Source : mount.DriverOptions.GetValueOrDefault("device", ""))
             is ['/', not '/', ..] path && DataPaths.Normalize(path) is var normal && DataPaths.MayHoldData(normal)
             ? normal : null;
+
+    private static bool LosesData(string home, string directory, IReadOnlyList<HomeMount> mounts) => mounts.Any(mount =>
+        mount.IsWritable && Move(mount.Source, directory, home) is { } path
+        && FleetingPaths.DirectoryOf(path) is not null);
+
+    // A path such as ../data must stay within the stack's directory, because another stack could have the same one.
+    private static string LastingHome(string stack, string directory, IReadOnlyList<HomeMount> mounts)
+    {
+        var ups = mounts.Max(mount => Split(mount.Source, directory).Ups);
+        return Join([.. NamesOf(DataPaths.TextRoot), stack, .. NamesOf(directory)[^ups..]]);
+    }
 
     // Earlier releases stored only absolute paths. One that ends as a relative path does tells where that began.
     private static IEnumerable<string> Guess(StackHome known, string directory, IReadOnlyList<HomeMount> mounts) =>

@@ -9,7 +9,7 @@ public static class DataPaths
     /// <summary>The directory of the nodes below which the stacks of Git sources have their relative paths.</summary>
     public const string GitRoot = "/srv/orc-git";
 
-    /// <summary>The same for stacks that are applied as text, as in the dashboard.</summary>
+    /// <summary>The same for stacks that are applied as text, as in the dashboard, or from /tmp.</summary>
     public const string TextRoot = "/srv/orc-stacks";
 
     // Every machine has its own content below these directories, and no service keeps data there.

@@ -24,7 +24,11 @@ public static class StackHomes
             mount.Source = FindCopy(state, mount.Source) ?? mount.Source;
             mount.MayBeRelative |= mount.IsWritable && stack?.Project is null;
         }
-        return new StackHome { Path = stack?.Project?.Home ?? "", Mounts = { mounts.Distinct() }, Copies = { copies } };
+        return new StackHome
+        {
+            Path = stack?.Project?.Home ?? "", Mounts = { mounts.Distinct() }, Copies = { copies },
+            HasCheckout = stack?.Project?.Identity is not null,
+        };
     }
 
     /// <summary>Returns the home to record. Only a writable path sets one, because only that has needed a permit.

@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
+using Orchestrator.Compose.Texts;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Stacks;
@@ -75,7 +76,57 @@ public sealed class StackHomeTests
         var copy = new HomeMount { Source = $"{Home}/conf", Target = "/conf", MayBeRelative = true };
         var mount = new HomeMount { Source = "/builds/shop/conf", Target = "/conf", IsWritable = !onlyReads };
 
-        Assert.Equal(path, $"{HomePaths.Choose(new StackHome { Copies = { copy } }, "/builds/shop", [mount])}/conf");
+        var home = HomePaths.Choose(new StackHome { Copies = { copy } }, "shop", "/builds/shop", [mount]);
+
+        Assert.Equal(path, $"{home}/conf");
+    }
+
+    [Theory]
+    [InlineData("/tmp/job-17/site", "./data")]
+    [InlineData("/var/tmp/job-17/site", "${PWD}/data")]
+    [InlineData("/tmp/job-17/site/deploy", "../data")]
+    public void A_checkout_that_a_reboot_deletes_gets_a_lasting_home(string directory, string source)
+    {
+        var first = Put(directory, source);
+        _shop.Do(first);
+
+        var next = Put(directory.Replace("17", "18", StringComparison.Ordinal), source);
+
+        Assert.All([first, next], put => Assert.Equal("/srv/orc-stacks/shop/data", SourceOf(put)));
+        Assert.Empty(_shop.Examine(next));
+    }
+
+    [Theory, InlineData("/tmp/old"), InlineData("")]
+    public void A_stack_that_has_data_below_tmp_keeps_its_paths(string recorded)
+    {
+        var data = new HomeMount { Source = "/tmp/old/data", Target = "/d", IsWritable = true, MayBeRelative = true };
+        var known = new StackHome { Path = recorded, Mounts = { data } };
+
+        Assert.All(["/tmp/old", "/tmp/new"], directory => Assert.Equal(
+            "/tmp/old",
+            HomePaths.Choose(known, "shop", directory, [new HomeMount(data) { Source = $"{directory}/data" }])));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_text_leaves_the_files_that_a_checkout_has_sent_to_the_same_home(bool isOfCheckout)
+    {
+        var put = Put("/tmp/job-17/shop", "./data");
+        put.PutStack.Project.Identity = isOfCheckout ? new ProjectIdentity { Directory = "job" } : null;
+        _shop.Do(put);
+        var sent = new ComposeProject { Stack = "shop", Compose = "services: {db: {image: a, volumes: [./data:/d]}}" };
+        var home = StackHomes.Of(_shop.Cluster.State, "shop");
+
+        var text = new TextProject(sent, new TextSurroundings(home, "", new Lazy<string?>(() => null)));
+
+        Assert.Equal(isOfCheckout, text.Borrows(Assert.Single(text.Loaded.ProjectPaths)));
+    }
+
+    [Fact]
+    public void Copies_below_tmp_keep_their_paths()
+    {
+        var copy = new HomeMount { Source = "/tmp/old/conf", Target = "/conf", MayBeRelative = true };
+
+        Assert.Equal("/tmp/old", HomePaths.Choose(new StackHome { Mounts = { copy } }, "shop", "/tmp/old", [copy]));
     }
 
     private static string SourceOf(Operation put) => put.PutStack.Spec.Services[0].Container.Mounts[0].Source;
