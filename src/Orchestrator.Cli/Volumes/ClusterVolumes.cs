@@ -8,6 +8,8 @@ namespace Orchestrator.Cli.Volumes;
 /// <summary>Shows and removes the cluster's volumes for `orc volume`.</summary>
 internal static class ClusterVolumes
 {
+    public const string InTrash = "`orc volume replaced` has their files for a day";
+
     /// <summary>Lists the volumes with these names, or all volumes if there are no names. The result has one entry for
     /// each node that has a copy of a volume. It is empty if this machine knows no cluster.</summary>
     public static async Task<IReadOnlyList<ClusterVolume>> ListAsync(Session session, IEnumerable<string> names, bool sizes, CancellationToken cancellation)
@@ -33,36 +35,29 @@ internal static class ClusterVolumes
 
     /// <summary>Removes unused volumes. Without --force it only lists them, so that the user can check the list before
     /// data is lost.</summary>
-    /// <param name="keepsFiles">False deletes the files at once, so that their room is free.</param>
-    public static async Task<int> PruneAsync(
-        Session session, bool removes, CancellationToken cancellation, bool keepsFiles = true)
+    public static async Task<int> PruneAsync(Session session, bool removes, CancellationToken cancellation)
     {
         var unused = await FindUnusedAsync(session, cancellation);
-        var earlier = removes && !keepsFiles ? await ListReplacedAsync(session, cancellation) : null;
         foreach (var volume in unused)
         {
             if (removes)
                 await RemoveAsync(session, volume.Name, volume.Copy.NodeId, force: false, cancellation);
             session.Out.WriteLine($"{NameOf(volume)} on {volume.Hostname}");
         }
-        if (earlier is not null)
-            await DeleteFilesAsync(session, unused, earlier, cancellation);
         session.Error.WriteLine($"{unused.Count} {(removes ? "removed" : "that no service needs")}, {Amount.Bytes(unused.Sum(v => v.SizeBytes))}"
             + (removes || unused.Count == 0 ? "" : "; --force removes them")
-            + (removes && keepsFiles && unused.Count > 0 ? "; `orc volume replaced` has their files for a day" : ""));
+            + (removes && unused.Count > 0 ? $"; {InTrash}" : ""));
         return ExitCode.Done;
     }
 
     /// <summary>Lists what <see cref="PruneAsync"/> removes, and notes it if that still needs --force.</summary>
-    public static async Task ListPrunedAsync(DryRun dryRun, bool isForced, bool keepsFiles = true)
+    public static async Task ListPrunedAsync(DryRun dryRun, bool isForced)
     {
         var unused = await FindUnusedAsync(dryRun.Session, dryRun.Stop);
         foreach (var volume in unused)
         {
             var request = new RemoveClusterVolumeRequest { Name = volume.Name, Node = volume.Copy.NodeId };
             await dryRun.AskAsync(api => api.RemoveVolumeAsync, request);
-            if (!keepsFiles)
-                dryRun.Result.Steps[^1].Detail = $"on {volume.Hostname}, and delete its files for good";
         }
         if (!isForced && unused.Count > 0)
             dryRun.Session.Error.WriteLine("note: the cluster's volumes go only with --force");
@@ -84,20 +79,6 @@ internal static class ClusterVolumes
             from used in all.Where(v => v.Name == old.Name && v.UsedBy.Count > 0).Take(1)
             select $"{old.Name} is in use on {used.Hostname}, but without the files that it has on {old.Hostname}");
         return unused;
-    }
-
-    private static async Task<IReadOnlyList<ReplacedFiles>> ListReplacedAsync(
-        Session session, CancellationToken cancellation) =>
-        (await session.Api.ListReplacedFilesAsync(new(), cancellationToken: cancellation)).Files;
-
-    // Files that were replaced before may be a way back that the user has not given up.
-    private static async Task DeleteFilesAsync(
-        Session session, List<ClusterVolume> removed, IReadOnlyList<ReplacedFiles> earlier, CancellationToken stop)
-    {
-        foreach (var files in (await ListReplacedAsync(session, stop)).ExceptBy(earlier.Select(f => f.Id), f => f.Id))
-            if (removed.Exists(volume => volume.Name == files.Volume && volume.Hostname == files.Hostname))
-                await session.Api.RemoveReplacedFilesAsync(
-                    new RemoveReplacedFilesRequest { Id = files.Id }, cancellationToken: stop);
     }
 
     public static Table Table(IEnumerable<ClusterVolume> volumes, bool withSizes)

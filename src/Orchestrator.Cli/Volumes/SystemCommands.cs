@@ -53,7 +53,7 @@ internal static class SystemCommands
         var volumes = Flag.Switch(
             "--volumes", "also remove anonymous volumes that no container uses; with --cluster, all unused ones");
         var filterOption = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
-        var force = Flag.Switch("--force", "with --cluster, delete the volumes that --volumes lists", "-f");
+        var force = Flag.Switch("--force", "with --cluster, remove the volumes that --volumes lists", "-f");
         var cluster = Flag.Switch("--cluster", "prune the images and build caches of all nodes, and no containers");
         var command = new Command("prune", "Remove stopped containers, images without a name, and unused build cache")
             { all, volumes, filterOption, force, cluster };
@@ -71,7 +71,7 @@ internal static class SystemCommands
             var removals = RemovalsOf(parse.GetValue(all), parse.GetValue(volumes), ReadFilters(parse));
             await (parse.GetValue(cluster) ? ListNodePrunesAsync(dryRun, removals) : dryRun.AskAgentAsync(removals));
             if (parse.GetValue(cluster) && parse.GetValue(volumes))
-                await ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force), keepsFiles: false);
+                await ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force));
         }
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
@@ -80,7 +80,7 @@ internal static class SystemCommands
             {
                 var exitCode = await PruneNodesAsync(session, parse.GetValue(all), cancellation);
                 if (parse.GetValue(volumes))
-                    await ClusterVolumes.PruneAsync(session, parse.GetValue(force), cancellation, keepsFiles: false);
+                    await ClusterVolumes.PruneAsync(session, parse.GetValue(force), cancellation);
                 return exitCode;
             }
             await LocalImageCommands.CheckFiltersAsync(session, filters, cancellation);
@@ -95,7 +95,8 @@ internal static class SystemCommands
                 var removed = await session.Volumes.PruneAsync(
                     new() { Filters = { filters } }, cancellationToken: cancellation);
                 Show(session, "volume", removed.Names);
-                bytes += removed.Bytes;
+                if (removed.Names.Count > 0)
+                    session.Note($"the volumes had {Amount.Bytes(removed.Bytes)}; {ClusterVolumes.InTrash}");
             }
             var images = await session.Images.PruneAsync(
                 new() { All = parse.GetValue(all), Filters = { filters } }, cancellationToken: cancellation);

@@ -183,7 +183,8 @@ internal static class VolumeCommands
             var answer = await session.Volumes.PruneAsync(RequestOf(parse), cancellationToken: cancellation);
             foreach (var name in answer.Names)
                 session.Out.WriteLine(name);
-            session.Error.WriteLine($"{answer.Names.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
+            session.Error.WriteLine($"{answer.Names.Count} removed, {Amount.Bytes(answer.Bytes)}"
+                + (answer.Names.Count > 0 ? $"; {ClusterVolumes.InTrash}" : ""));
             return ExitCode.Done;
         });
     }

@@ -52,7 +52,7 @@ internal sealed class MachineVolumes(
     {
         if (FindRemoved(name, force) is not { } volume)
             return new LocalVolume { Name = name };
-        await RemoveAsync(volume);
+        await RemoveAsync(volume, volume.OfCluster ? "the volume was removed on its node" : null);
         return volume;
     }
 
@@ -73,7 +73,8 @@ internal sealed class MachineVolumes(
         return volume;
     }
 
-    /// <summary>Removes volumes that no container uses and that do not belong to the cluster.</summary>
+    /// <summary>Removes volumes that no container uses and that do not belong to the cluster. Their files go to the
+    /// trash, because the user has not named them.</summary>
     /// <param name="all">If true, volumes that a user has named are removed, too.</param>
     /// <param name="filters">Filters such as "label=a" or "until=24h".</param>
     public async Task<Pruned> PruneAsync(bool all, IEnumerable<string> filters)
@@ -82,7 +83,7 @@ internal sealed class MachineVolumes(
         foreach (var volume in FindPruned(all, filters, []))
         {
             bytes += await Task.Run(() => FileTree.SizeBytes(volume.Path));
-            await RemoveAsync(volume);
+            await RemoveAsync(volume, "the volume was pruned");
             names.Add(volume.Name);
         }
         return new Pruned(names, bytes);
@@ -96,9 +97,12 @@ internal sealed class MachineVolumes(
             && (all || v.Anonymous) && chosen.Labels(v.Labels) && chosen.Until(v.CreatedMs, clock));
     }
 
-    private async Task RemoveAsync(LocalVolume volume)
+    /// <param name="volume">The volume.</param>
+    /// <param name="reason">The words for the trash. If it is null, the files are deleted at once.</param>
+    private async Task RemoveAsync(LocalVolume volume, string? reason)
     {
-        await Task.Run(() => volumes.Remove(volume.Name));
+        await Task.Run(
+            reason is null ? () => volumes.Remove(volume.Name) : () => volumes.SetAside(volume.Name, reason));
         events.Tell("volume", "destroy", volume.Name);
     }
 

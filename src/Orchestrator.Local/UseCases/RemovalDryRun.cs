@@ -24,7 +24,7 @@ internal sealed class RemovalDryRun(LocalTable table, MachineUseCases machine, B
                 _result.AddRemoval("volume", found.Name);
         if (request.PruneVolumes is { } volumes)
             foreach (var volume in machine.Volumes.FindPruned(volumes.All, volumes.Filters, _containers))
-                _result.AddRemoval("volume", volume.Name);
+                _result.AddRemoval("volume", volume.Name, "and put its files into the trash");
         AddImages(request.Images);
         var pruned = request.PruneImages is { } images
             ? machine.Images.FindPruned(images.All, images.Filters, _containers) : [];

@@ -12,14 +12,15 @@ public sealed class MachineVolumesTests : IDisposable
     private readonly string _directory;
     private readonly LocalEvents _events = new();
     private readonly List<string> _used = [];
+    private readonly VolumeStore _store;
     private readonly MachineVolumes _volumes;
 
     public MachineVolumesTests()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         _directory = Directory.CreateTempSubdirectory("orc-volumes-").FullName;
-        var store = new VolumeStore(Path.Combine(_directory, "volumes"));
-        _volumes = new MachineVolumes(store, _events, v => _used.Contains(v) ? ["web"] : [], TimeProvider.System);
+        _store = new VolumeStore(Path.Combine(_directory, "volumes"));
+        _volumes = new MachineVolumes(_store, _events, v => _used.Contains(v) ? ["web"] : [], TimeProvider.System);
     }
 
     public void Dispose() => FileTree.Delete(_directory);
@@ -71,6 +72,19 @@ public sealed class MachineVolumesTests : IDisposable
         Assert.InRange(pruned.Bytes, 5, 1 << 20);
         Assert.Equal(["named"], (await _volumes.PruneAsync(all: true, [])).Names);
         Assert.Equal([used.Name], List());
+    }
+
+    [Fact]
+    public async Task A_prune_puts_the_files_into_the_trash()
+    {
+        File.WriteAllText(Path.Combine(_volumes.Create("named", s_none, s_none).Path, "rows"), "orders");
+
+        await _volumes.PruneAsync(all: true, []);
+
+        var kept = Assert.Single(_store.ReplacedFiles.List());
+        Assert.Equal("named", kept.Volume);
+        Assert.Equal("orders", File.ReadAllText($"{_store.ReplacedFiles.PathOf(kept.Id)}/rows"));
+        Assert.Empty(List());
     }
 
     [Fact]
