@@ -46,7 +46,7 @@ internal sealed class SharedLab(Lab lab)
             await lab.OrcAsync("stack", "rm", Lab.Text(stack!, "name"));
         await Wait.UntilAsync("the end of all replicas", async () => (await lab.OrcListAsync("ps")).Count == 0);
         await Wait.UntilAsync(async () => (await lab.OrcListAsync("preview", "ls")).Count == 0);
-        (await lab.OrcAsync("volume", "prune", "--cluster", "--force")).Succeeded();
+        (await lab.OrcAsync("volume", "prune", "--cluster", "--force", "--accept", "protected-volume")).Succeeded();
         foreach (var path in (await lab.OrcListAsync("volume", "ls")).Where(v => Lab.Text(v!, "name").StartsWith('/')))
             await lab.OrcAsync(
                 "volume", "rm", "--force", Lab.Text(path!, "name"), "--node", Lab.Text(path!, "hostname"));

@@ -13,7 +13,7 @@ apply < <(stack agent1)
 must inside shop/db 'echo orders >/data/rows'
 must orc cluster backup schedule /mnt/backups --all --password-file password
 must orc stack rm shop --wait
-within 20 "orc volume rm shop_data" || missing "the volume cannot be removed"
+within 20 "orc volume rm shop_data --accept protected-volume" || missing "the volume cannot be removed"
 apply < <(stack agent2)
 grep -q 'volume-shop_data@agent1' <<<"$said" || wrong "the apply does not name the backup"
 noticed shop_data

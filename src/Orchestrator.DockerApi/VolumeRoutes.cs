@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 
 namespace Orchestrator.DockerApi;
 
@@ -74,10 +76,24 @@ internal sealed class VolumeRoutes(MachineUseCases machine, SwarmAccess swarm)
             throw DockerException.Conflict($"remove {call.Name}: volume is in use - [{string.Join(", ", users)}]");
         if (!Find(call.Name).OfCluster)
             await _volumes.RemoveAsync(call.Name, force: false);
-        else if (swarm.Find(call) is { } cluster)
-            await cluster.Api.RemoveVolumeAsync(new() { Name = call.Name, Node = swarm.NodeId }, cluster.Options);
         else
-            throw DockerException.Conflict($"volume {call.Name} belongs to the cluster; use `orc volume rm`");
+            await RemoveFromClusterAsync(call);
+    }
+
+    // The request of Docker has no place for a consent.
+    private async Task RemoveFromClusterAsync(DockerCall call)
+    {
+        var cluster = swarm.Find(call)
+            ?? throw DockerException.Conflict($"volume {call.Name} belongs to the cluster; use `orc volume rm`");
+        try
+        {
+            await cluster.Api.RemoveVolumeAsync(new() { Name = call.Name, Node = swarm.NodeId }, cluster.Options);
+        }
+        catch (RpcException refusal) when (RiskTrailer.Read(refusal) is [var id, ..])
+        {
+            throw DockerException.Conflict(
+                $"{refusal.Status.Detail}\ndocker has no --accept, so run `orc volume rm --accept {id} {call.Name}`");
+        }
     }
 
     private async Task PruneAsync(DockerCall call)

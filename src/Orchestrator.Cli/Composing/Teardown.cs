@@ -49,7 +49,8 @@ internal sealed record Teardown(DeployedProject Project)
         }
         foreach (var volume in Volumes)
         {
-            await ClusterVolumes.RemoveAsync(session, volume.Name, volume.Copy.NodeId, force: true, stop);
+            var request = new RemoveClusterVolumeRequest(ClusterVolumes.RemovalOf(volume)) { Force = true };
+            await ClusterVolumes.RemoveAsync(session, request, stop);
             session.Error.WriteLine($"volume {volume.Name}: removed from {volume.Hostname}");
         }
         if (Volumes.Count > 0)
@@ -74,8 +75,7 @@ internal sealed record Teardown(DeployedProject Project)
                 throw new RefusedException($"volume {volume.Name}: {obstacle}; nothing was changed");
             try
             {
-                var request = new RemoveClusterVolumeRequest { Name = volume.Name, Node = volume.Copy.NodeId };
-                await trial.AskAsync(api => api.RemoveVolumeAsync, request);
+                await trial.AskAsync(api => api.RemoveVolumeAsync, ClusterVolumes.RemovalOf(volume));
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
             {
@@ -89,21 +89,15 @@ internal sealed record Teardown(DeployedProject Project)
         var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: stop);
         var cluster = info.Settings?.Name is [_, ..] name ? name
             : session.ServerAddresses is [var first, ..] ? $"at {first}" : "of this machine";
-        var backups = await session.Api.ListVolumeBackupsAsync(new VolumeScheduleName(), cancellationToken: stop);
         var names = string.Join(", ", Volumes.Select(volume => volume.Name).Distinct());
         ChangeFinding Create(FindingKind kind, string subject, string problem) =>
-            new ChangeFinding(kind, subject, problem, "leave out -v to keep the data") { Stack = Project.Stack }
-                .Identify(subject);
+            new ChangeFinding(kind, subject, problem, "leave out -v to keep the data") { Stack = Project.Stack };
         return
         [
-            Create(FindingKind.RemovedVolume, names, $"-v removes {names} from the cluster {cluster}"),
-            .. from volume in Volumes.DistinctBy(each => each.Name)
-               let isSaved = backups.Schedules.Any(schedule => schedule.Volume == volume.Name)
-               where isSaved || volume.Standby is not null
-               select Create(
-                   FindingKind.ProtectedVolume, volume.Name,
-                   $"-v removes {volume.Name} from the cluster {cluster}, although it has "
-                   + (isSaved ? "backups" : "a standby")),
+            Create(FindingKind.RemovedVolume, names, $"-v removes {names} from the cluster {cluster}").Identify(names),
+            .. from risk in Volumes.Select(volume => volume.RemovalRisk).OfType<Risk>().DistinctBy(risk => risk.Id)
+               let problem = $"{risk.Problem}, and -v removes it from the cluster {cluster}"
+               select Create(FindingKind.ProtectedVolume, risk.Data, problem) with { Id = risk.Id },
         ];
     }
 }

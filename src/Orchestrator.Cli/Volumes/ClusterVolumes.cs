@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 
 namespace Orchestrator.Cli.Volumes;
 
@@ -26,22 +27,31 @@ internal static class ClusterVolumes
         }
     }
 
-    public static async Task RemoveAsync(Session session, string name, string node, bool force, CancellationToken cancellation)
+    public static async Task<RemoveClusterVolumeResponse> RemoveAsync(
+        Session session, RemoveClusterVolumeRequest request, CancellationToken stop)
     {
-        var answer = await session.Api.RemoveVolumeAsync(new RemoveClusterVolumeRequest { Name = name, Node = node, Force = force }, cancellationToken: cancellation);
+        var answer = await session.Api.RemoveVolumeAsync(request, cancellationToken: stop);
         if (answer.Left.Length > 0)
             session.Warn([answer.Left]);
+        return answer;
     }
+
+    /// <summary>Returns the request for a volume whose risk the user has accepted, if it has one.</summary>
+    public static RemoveClusterVolumeRequest RemovalOf(ClusterVolume volume) => new RemoveClusterVolumeRequest
+    {
+        Name = volume.Name, Node = volume.Copy.NodeId, Accept = { volume.RemovalRisk is { } risk ? [risk.Id] : [] },
+    };
 
     /// <summary>Removes unused volumes. Without --force it only lists them, so that the user can check the list before
     /// data is lost.</summary>
-    public static async Task<int> PruneAsync(Session session, bool removes, CancellationToken cancellation)
+    public static async Task<int> PruneAsync(
+        Session session, bool removes, IEnumerable<string> accepted, CancellationToken cancellation)
     {
-        var unused = await FindUnusedAsync(session, cancellation);
+        var unused = await FindUnusedAsync(session, accepted, cancellation);
         foreach (var volume in unused)
         {
             if (removes)
-                await RemoveAsync(session, volume.Name, volume.Copy.NodeId, force: false, cancellation);
+                await RemoveAsync(session, RemovalOf(volume), cancellation);
             session.Out.WriteLine($"{NameOf(volume)} on {volume.Hostname}");
         }
         session.Error.WriteLine($"{unused.Count} {(removes ? "removed" : "that no service needs")}, {Amount.Bytes(unused.Sum(v => v.SizeBytes))}"
@@ -51,19 +61,17 @@ internal static class ClusterVolumes
     }
 
     /// <summary>Lists what <see cref="PruneAsync"/> removes, and notes it if that still needs --force.</summary>
-    public static async Task ListPrunedAsync(DryRun dryRun, bool isForced)
+    public static async Task ListPrunedAsync(DryRun dryRun, bool isForced, IEnumerable<string> accepted)
     {
-        var unused = await FindUnusedAsync(dryRun.Session, dryRun.Stop);
+        var unused = await FindUnusedAsync(dryRun.Session, accepted, dryRun.Stop);
         foreach (var volume in unused)
-        {
-            var request = new RemoveClusterVolumeRequest { Name = volume.Name, Node = volume.Copy.NodeId };
-            await dryRun.AskAsync(api => api.RemoveVolumeAsync, request);
-        }
+            await dryRun.AskAsync(api => api.RemoveVolumeAsync, RemovalOf(volume));
         if (!isForced && unused.Count > 0)
             dryRun.Session.Error.WriteLine("note: the cluster's volumes go only with --force");
     }
 
-    private static async Task<List<ClusterVolume>> FindUnusedAsync(Session session, CancellationToken cancellation)
+    private static async Task<List<ClusterVolume>> FindUnusedAsync(
+        Session session, IEnumerable<string> accepted, CancellationToken cancellation)
     {
         var all = await ListAsync(session, [], sizes: true, cancellation);
         var unused = all.Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy is { Held: "", RemovedNode: "" })
@@ -74,6 +82,10 @@ internal static class ClusterVolumes
         unused.RemoveAll(v => Model.Specs.DataPaths.IsPath(v.Name));
         session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
         unused.RemoveAll(v => v.Doubt.Length > 0);
+        var kind = FindingKind.ProtectedVolume.Name;
+        var kept = unused.FindAll(v => v.RemovalRisk is { } risk && !accepted.Intersect([risk.Id, kind]).Any());
+        session.Warn(kept.Select(v => $"not pruned: {v.RemovalRisk.Problem}; --accept {kind} removes it").Distinct());
+        unused.RemoveAll(kept.Contains);
         session.Warn(
             from old in unused.Where(v => !v.Copy.LeftBehind)
             from used in all.Where(v => v.Name == old.Name && v.UsedBy.Count > 0).Take(1)

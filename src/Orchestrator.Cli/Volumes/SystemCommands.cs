@@ -55,8 +55,9 @@ internal static class SystemCommands
         var filterOption = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
         var force = Flag.Switch("--force", "with --cluster, remove the volumes that --volumes lists", "-f");
         var cluster = Flag.Switch("--cluster", "prune the images and build caches of all nodes, and no containers");
+        var consent = new ConsentOptions();
         var command = new Command("prune", "Remove stopped containers, images without a name, and unused build cache")
-            { all, volumes, filterOption, force, cluster };
+            { all, volumes, filterOption, force, cluster, consent.Accept };
         string[] ReadFilters(ParseResult parse)
         {
             var filters = parse.GetValue(filterOption) ?? [];
@@ -71,7 +72,7 @@ internal static class SystemCommands
             var removals = RemovalsOf(parse.GetValue(all), parse.GetValue(volumes), ReadFilters(parse));
             await (parse.GetValue(cluster) ? ListNodePrunesAsync(dryRun, removals) : dryRun.AskAgentAsync(removals));
             if (parse.GetValue(cluster) && parse.GetValue(volumes))
-                await ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force));
+                await ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force), consent.Read(parse));
         }
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
@@ -80,7 +81,7 @@ internal static class SystemCommands
             {
                 var exitCode = await PruneNodesAsync(session, parse.GetValue(all), cancellation);
                 if (parse.GetValue(volumes))
-                    await ClusterVolumes.PruneAsync(session, parse.GetValue(force), cancellation);
+                    await ClusterVolumes.PruneAsync(session, parse.GetValue(force), consent.Read(parse), cancellation);
                 return exitCode;
             }
             await LocalImageCommands.CheckFiltersAsync(session, filters, cancellation);

@@ -117,13 +117,22 @@ internal static class VolumeCommands
             "--force", "also remove a volume that a service needs or whose node is down; ignore missing volumes", "-f");
         var node = Flag.Text("--node", "NODE", "node of the volume, if the cluster has it on several nodes");
         var command = new Command("rm", "Remove unused volumes and their data") { names, force, node };
-        var list = DryRunOption.ForEach(names, (dryRun, parse, name) =>
-            ListRemovalAsync(dryRun, name, parse.GetValue(node) ?? "", parse.GetValue(force)));
+        var consent = new ConsentOptions();
+        consent.AddTo(command);
+        RemoveClusterVolumeRequest RequestOf(ParseResult parse, string name) => new RemoveClusterVolumeRequest
+        {
+            Name = name, Node = parse.GetValue(node) ?? "", Force = parse.GetValue(force),
+        };
+        var list = DryRunOption.ForEach(names, (dryRun, parse, name) => ListRemovalAsync(
+            dryRun, new RemoveClusterVolumeRequest(RequestOf(parse, name)) { Accept = { consent.Read(parse) } }));
         return shell.OnDestructive(command, list, (session, parse, cancellation) =>
             LifeCommands.EachAsync(session, parse.GetRequiredValue(names), async n =>
             {
+                var request = RequestOf(parse, n);
                 if ((await ClusterVolumes.ListAsync(session, [n], sizes: false, cancellation)).Count > 0)
-                    await ClusterVolumes.RemoveAsync(session, n, parse.GetValue(node) ?? "", parse.GetValue(force), cancellation);
+                    await consent.CallAsync(
+                        session, parse, request.Accept,
+                        () => ClusterVolumes.RemoveAsync(session, request, cancellation), cancellation);
                 else if (session.IsLaptop)
                     RefuseUnknown(n, parse.GetValue(force));
                 else
@@ -132,14 +141,13 @@ internal static class VolumeCommands
     }
 
     // The real command continues with the next volume after a refusal.
-    private static async Task ListRemovalAsync(DryRun dryRun, string name, string node, bool force)
+    private static async Task ListRemovalAsync(DryRun dryRun, RemoveClusterVolumeRequest request)
     {
+        var (name, force) = (request.Name, request.Force);
         try
         {
             if ((await ClusterVolumes.ListAsync(dryRun.Session, [name], sizes: false, dryRun.Stop)).Count > 0)
-                await dryRun.AskAsync(
-                    api => api.RemoveVolumeAsync,
-                    new RemoveClusterVolumeRequest { Name = name, Node = node, Force = force });
+                await dryRun.AskAsync(api => api.RemoveVolumeAsync, request);
             else if (dryRun.Session.IsLaptop)
                 RefuseUnknown(name, force);
             else
@@ -167,19 +175,21 @@ internal static class VolumeCommands
         var filters = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
         var force =
             Flag.Switch("--force", "with --cluster: remove the volumes; otherwise ignored, as nothing is asked", "-f");
+        var consent = new ConsentOptions();
         var command = new Command("prune", "Remove anonymous volumes of this machine that no container uses")
         {
-            all, filters, cluster, force,
+            all, filters, cluster, force, consent.Accept,
         };
         PruneVolumesRequest RequestOf(ParseResult parse) =>
             new PruneVolumesRequest { All = parse.GetValue(all), Filters = { parse.GetValue(filters) ?? [] } };
         Task DryRunAsync(DryRun dryRun, ParseResult parse) => parse.GetValue(cluster)
-            ? ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force))
+            ? ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force), consent.Read(parse))
             : dryRun.AskAgentAsync(new LocalRemovals { PruneVolumes = RequestOf(parse) });
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
             if (parse.GetValue(cluster))
-                return await ClusterVolumes.PruneAsync(session, parse.GetValue(force), cancellation);
+                return await ClusterVolumes.PruneAsync(
+                    session, parse.GetValue(force), consent.Read(parse), cancellation);
             var answer = await session.Volumes.PruneAsync(RequestOf(parse), cancellationToken: cancellation);
             foreach (var name in answer.Names)
                 session.Out.WriteLine(name);

@@ -72,6 +72,14 @@ internal sealed class ChangeGate(ReplicatedStore store)
         }
     }
 
+    /// <summary>Checks the findings of a step that the log does not have, such as the removal of files.</summary>
+    /// <exception cref="Grpc.Core.RpcException">A finding lacks its consent.</exception>
+    public static void Require(IEnumerable<ChangeFinding> findings, Consent consent)
+    {
+        if (AskForConsent(findings, consent) is { } refusal)
+            throw Refusals.Of(refusal);
+    }
+
     public static IReadOnlyList<string> WarningsOf(IEnumerable<ChangeFinding> findings, Consent consent) =>
         [.. findings.Where(finding => !consent.HasSeen(finding)).Select(finding => finding.Describe())];
 

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Stacks;
 
@@ -36,11 +37,17 @@ internal sealed class StackNames(ReplicatedStore store, Proposals proposals, Vol
         return new Belongings { Items = { own.All } };
     }
 
-    // The snapshots of a volume go only with a copy that is in use, so that one comes last.
+    // The snapshots of a volume go only with a copy that is in use, so that one comes last. The end of the name has
+    // ended their protection, and a volume that stayed would go to the next stack.
     private async Task RemoveAsync(Volume volume, Caller caller, CancellationToken stop)
     {
         foreach (var copy in volume.Copies.OrderBy(copy => !copy.LeftBehind))
-            await volumes.RemoveAsync(
-                new RemoveClusterVolumeRequest { Name = volume.Name, Node = copy.NodeId }, caller, stop);
+        {
+            var request = new RemoveClusterVolumeRequest
+            {
+                Name = volume.Name, Node = copy.NodeId, Accept = { FindingKind.ProtectedVolume.Name },
+            };
+            await volumes.RemoveAsync(request, caller, stop);
+        }
     }
 }

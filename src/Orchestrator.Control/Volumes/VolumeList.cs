@@ -5,6 +5,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -47,12 +48,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, request.Node);
         RefuseAmbiguous(store.State, volume, request.Node);
         var isUp = node.Status == NodeStatus.NodeReady;
-        if (!isUp && !request.Force)
-            throw Refusals.Precondition(WhyForce(store.State, volume, copy, node));
-        RefuseUsed(Show(store.State, volume, copy), isUp);
-        var obstacle = DataRules.WhyNotDelete(store.State, volume, node.Id);
-        if (obstacle is not null && !request.Force)
-            throw Refusals.Precondition(obstacle.ToString());
+        var obstacle = Judge(request, volume, copy, node);
         // The snapshots may belong to another copy. A user who names no node may have meant the old files.
         var keepsSnapshots = copy.LeftBehind || obstacle is { NeedsDecision: true }
             || (request.Node.Length == 0 && volume.Copies.Count > 1);
@@ -76,6 +72,21 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
             Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
                 : leavesFiles ? DescribeLeft(copy, node) : "",
         };
+    }
+
+    /// <returns>The obstacle that --force has overruled, or null.</returns>
+    private DataObstacle? Judge(RemoveClusterVolumeRequest request, Volume volume, VolumeCopy copy, Node node)
+    {
+        var (state, isUp) = (store.State, node.Status == NodeStatus.NodeReady);
+        if (!isUp && !request.Force)
+            throw Refusals.Precondition(WhyForce(state, volume, copy, node));
+        RefuseUsed(Show(state, volume, copy), isUp);
+        var obstacle = DataRules.WhyNotDelete(state, volume, node.Id);
+        if (obstacle is not null && !request.Force)
+            throw Refusals.Precondition(obstacle.ToString());
+        if (RemovalChecks.Find(state, volume, copy) is { } risk)
+            ChangeGate.Require([risk], new Consent(request.Accept));
+        return obstacle;
     }
 
     private static string DescribeFiles(Volume volume, bool isUp) =>
@@ -151,6 +162,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         Name = volume.Name,
         KnownAs = volume.KnownAs,
         RestoreAdvice = copy.RemovedNode.Length > 0 ? RestoreAdvice.For(state, volume, copy) : "",
+        RemovalRisk = RemovalChecks.Find(state, volume, copy)?.ToRisk(),
         Stack = volume.Stack,
         Copy = copy,
         Hostname = VolumeLookup.NodeOf(state, copy).Hostname,

@@ -183,7 +183,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind ProtectedVolume = Risk(
         "protected-volume", RiskKind.DeletedFiles,
-        "`orc compose down -v` or `rm -v` removes a volume that has backups or a standby.");
+        "A volume that has backups or a standby is removed.");
 
     public static readonly FindingKind NoGoodReplica = Refusal(
         "no-good-replica", "Fewer replicas leave only canaries, a failed version, or slots on lost nodes.");
