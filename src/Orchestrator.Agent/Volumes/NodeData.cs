@@ -95,7 +95,7 @@ internal sealed class NodeData(
         var records = volumes.ReplacedFiles.List().TakeLast(StoredMost).ToList();
         // Measuring can take long, so the files are listed before that.
         _replaced = records.ConvertAll(Describe);
-        _sizes = records.ToDictionary(
+        _sizes = records.Where(record => !record.IsSnapshot).ToDictionary(
             record => record.Id, record => _sizes.TryGetValue(record.Id, out var bytes) ? bytes : Measure(record.Id));
         _replaced = records.ConvertAll(Describe);
     }
@@ -116,6 +116,6 @@ internal sealed class NodeData(
     {
         Id = record.Id, Volume = record.Volume, ReplacedMs = record.AtMs, Reason = record.Reason,
         Identity = FileIdentities.IdentityOf(record.Stamp), SizeBytes = _sizes.GetValueOrDefault(record.Id),
-        IsPart = record.IsPart,
+        IsPart = record.IsPart, IsSnapshot = record.IsSnapshot,
     };
 }

@@ -73,6 +73,10 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             case VolumeVerb.VolumeRemoveSnapshot:
                 RemoveSnapshot(call);
                 break;
+            case VolumeVerb.VolumeKeepSnapshot:
+                engine.Volumes.SetAsideSnapshot(
+                    call.Name, call.Snapshot, $"snapshot {call.Snapshot} of the removed volume", isHistory: true);
+                break;
             case VolumeVerb.VolumeWrite:
                 return await WriteAsync(call);
             case VolumeVerb.VolumeSettle:

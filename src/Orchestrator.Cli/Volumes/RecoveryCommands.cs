@@ -96,7 +96,8 @@ internal static class RecoveryCommands
         var table = new Table("ID", "VOLUME", "NODE", "AGE", "SIZE", "WHY");
         foreach (var files in list.Files)
             table.Add(
-                files.Id, files.Volume, files.Hostname, Text.Age(files.ReplacedMs), Amount.Bytes(files.SizeBytes),
+                files.Id, files.Volume, files.Hostname, Text.Age(files.ReplacedMs),
+                files.IsSnapshot ? "-" : Amount.Bytes(files.SizeBytes),
                 files.Reason + (files.MayBeLast ? " (may be the last good copy)" : ""));
         return table;
     }

@@ -39,11 +39,6 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
         return Show(found);
     }
 
-    /// <summary>Deletes the snapshots of a removed volume. A node that does not answer does so itself later.</summary>
-    public static Task RemoveAllAsync(ClusterState state, LeaderWork work, string volume) => Task.WhenAll(
-        Holders(state, work, volume).Select(node =>
-            new VolumeStreams(work.Streams).TryAskAsync(node, Removal(volume, ""))));
-
     /// <summary>Returns the snapshots with their nodes, the oldest first.</summary>
     public async Task<List<(Node Node, KeptSnapshot Snapshot)>> FindAsync(string name, CancellationToken cancellation)
     {
@@ -56,16 +51,16 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
         return [.. lists.SelectMany(list => list).Where(f => f.snapshot.AtMs >= sinceMs).OrderBy(f => f.snapshot.AtMs)];
     }
 
-    private static VolumeCall Removal(string volume, string snapshot) =>
+    public static VolumeCall Removal(string volume, string snapshot) =>
         new() { Name = volume, Verb = VolumeVerb.VolumeRemoveSnapshot, Snapshot = snapshot };
 
-    private static IEnumerable<Node> Holders(ClusterState state, LeaderWork work, string volume)
+    public static IEnumerable<Node> Holders(ClusterState state, LeaderWork work, string volume)
     {
         var facts = work.Sessions.Standbys();
         return state.Nodes.Values.Where(n => n.Status == NodeStatus.NodeReady && facts.On(n.Id, volume) is not null);
     }
 
-    private static async Task<IEnumerable<KeptSnapshot>> AskAsync(
+    public static async Task<IEnumerable<KeptSnapshot>> AskAsync(
         LeaderWork work, Node node, string volume, CancellationToken cancellation)
     {
         using var limit = new TimeLimit(s_patience, cancellation);

@@ -54,19 +54,19 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
             || (request.Node.Length == 0 && volume.Copies.Count > 1);
         // If the node has lost the files, the standby's snapshots are all that is left, so they stay for some days.
         var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
+        var takesSnapshots = !isLost && !keepsSnapshots && (copy.Standby is not null || volume.Copies.Count == 1);
+        var snapshots = takesSnapshots ? new SnapshotTrash(work, volume.Name) : null;
         if (caller.DryRun is { } dryRun)
             dryRun.AddRemoval("volume", volume.Name, $"on {node.Hostname}, {DescribeFiles(volume, isUp)}");
         else if (isUp)
-            await RemoveFilesAsync(work, volume, node, cancellation);
+            await RemoveFilesAsync(work, volume, node, snapshots, cancellation);
         // A removed node may still have old data of a volume, which the cluster can no longer delete. The user confirms
         // with --force that these files are gone, so they are not reported as left over.
         var isPath = DataPaths.IsPath(volume.Name);
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         var forget = new ForgetVolume { Name = volume.Name, NodeId = node.Id, Force = request.Force, LeavesFiles = leavesFiles };
         await new VolumeProposals(proposals, work, caller.Actor).ProposeAsync(new Operation { ForgetVolume = forget });
-        if (isUp && !isLost && !keepsSnapshots
-            && (copy.Standby is not null || !store.State.Volumes.ContainsKey(volume.Name)))
-            await SnapshotCatalog.RemoveAllAsync(store.State, work, volume.Name);
+        await (snapshots?.DeleteKeptAsync() ?? Task.CompletedTask);
         return new RemoveClusterVolumeResponse
         {
             Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
@@ -107,9 +107,12 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
                 + string.Join(" or ", named));
     }
 
-    private static async Task RemoveFilesAsync(
-        LeaderWork work, Volume volume, Node node, CancellationToken cancellation)
+    // The snapshots come first, because a full pool deletes the oldest part of the trash.
+    private async Task RemoveFilesAsync(
+        LeaderWork work, Volume volume, Node node, SnapshotTrash? snapshots, CancellationToken cancellation)
     {
+        var known = ReplacedCatalog.Count(work, node.Id, volume.Name);
+        await (snapshots?.KeepAsync(store.State, cancellation) ?? Task.CompletedTask);
         using var limit = new TimeLimit(s_removal, cancellation);
         try
         {
@@ -118,9 +121,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
                 Name = volume.Name, Verb = VolumeVerb.VolumeRemove, KeepsFiles = true,
                 IsRemoval = volume.On(node.Id) is { LeftBehind: false },
             };
-            var known = ReplacedCatalog.Count(work, node.Id, volume.Name);
             await new VolumeStreams(work.Streams).AskAsync(node, call, limit.Token);
-            work.Get<AwaitedFiles>().Add(node.Id, volume.Name, known);
+            work.Get<AwaitedFiles>().Add(node.Id, volume.Name, known + (snapshots?.CountOn(node.Id) ?? 0));
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

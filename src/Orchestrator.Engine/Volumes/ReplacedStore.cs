@@ -125,10 +125,12 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
     }
 
     /// <summary>Keeps a directory that has its files in <c>_data</c>, and is beside the volumes.</summary>
-    internal void Keep(string directory, string volume, string reason, DataStamp? stamp, bool isPart = false)
+    internal void Keep(
+        string directory, string volume, string reason, DataStamp? stamp, bool isPart = false, bool isSnapshot = false)
     {
         var record = new ReplacedRecord(
-            RandomNumberGenerator.GetHexString(IdLength, lowercase: true), volume, nowMs(), reason, stamp, isPart);
+            RandomNumberGenerator.GetHexString(IdLength, lowercase: true), volume, nowMs(), reason, stamp, isPart,
+            isSnapshot);
         try
         {
             AtomicFile.Write(

@@ -52,14 +52,14 @@ public sealed partial class VolumeStore
     }
 
     /// <summary>Keeps the files of a snapshot among the replaced ones. They take no further room.</summary>
-    public void SetAsideSnapshot(string name, string snapshot, string reason)
+    public void SetAsideSnapshot(string name, string snapshot, string reason, bool isHistory = false)
     {
         var directory = NewTemporary();
         using var pin = Snapshots.Pin(snapshot);
         try
         {
             Btrfs.Snapshot(SnapshotPath(name, snapshot), LinkSubvolume(directory), isReadOnly: false);
-            ReplacedFiles.Keep(directory, name, reason, null);
+            ReplacedFiles.Keep(directory, name, reason, null, isSnapshot: isHistory);
         }
         finally
         {

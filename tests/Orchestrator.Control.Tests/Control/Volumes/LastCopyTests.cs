@@ -41,7 +41,7 @@ public sealed class LastCopyTests
 
         Assert.True(Assert.Single(cluster["a"].Got(VolumeVerb.VolumeRemove)).KeepsFiles);
         Assert.Equal(
-            new VolumeCall { Name = Data, Verb = VolumeVerb.VolumeRemoveSnapshot }, cluster["b"].Calls.Single());
+            new VolumeCall { Name = Data, Verb = VolumeVerb.VolumeRemoveSnapshot }, cluster["b"].Calls.Last());
         Assert.Empty(cluster["c"].Calls);
     }
 

@@ -22,6 +22,28 @@ public sealed class VolumeRemovalTests
         Assert.False(cluster.State.Volumes.ContainsKey(Data));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Each_snapshot_goes_to_a_trash_once_or_stays_on_its_node(bool fails)
+    {
+        await using var cluster = await StopAsync();
+        await KeepAsync(cluster, "a", "s2", "s3");
+        await KeepAsync(cluster, "b", "s1", "s2");
+        cluster["b"].Refuses = call => fails && call.Verb == VolumeVerb.VolumeKeepSnapshot;
+
+        await RemoveAsync(cluster, "protected-volume");
+
+        Assert.Equal(["s2", "s3"], cluster["a"].Got(VolumeVerb.VolumeKeepSnapshot).Select(call => call.Snapshot));
+        Assert.Equal(["s1"], cluster["b"].Got(VolumeVerb.VolumeKeepSnapshot).Select(call => call.Snapshot));
+        Assert.Equal(VolumeVerb.VolumeRemoveSnapshot, cluster["a"].Calls.Last().Verb);
+        Assert.Equal(fails ? 0 : 1, cluster["b"].Got(VolumeVerb.VolumeRemoveSnapshot).Length);
+    }
+
+    private static Task KeepAsync(StandbyCluster cluster, string node, params string[] names)
+    {
+        cluster[node].Snapshots[Data] = [.. names.Select(name => new KeptSnapshot { Name = name })];
+        return cluster.ReportAsync(node, volume => volume.HasFiles = node == "a");
+    }
+
     private static async Task<StandbyCluster> StopAsync()
     {
         var cluster = await StartAsync();

@@ -61,7 +61,7 @@ public sealed class GatedOperationTests
         [
             VolumeVerb.VolumeRead, VolumeVerb.VolumeWrite, VolumeVerb.VolumeMeasure, VolumeVerb.VolumeListSnapshots,
             VolumeVerb.VolumeClone, VolumeVerb.VolumeIdentify, VolumeVerb.VolumeCopy, VolumeVerb.VolumePutBack,
-            VolumeVerb.VolumeLocate, VolumeVerb.VolumeCheck, VolumeVerb.VolumeReadAhead,
+            VolumeVerb.VolumeLocate, VolumeVerb.VolumeCheck, VolumeVerb.VolumeReadAhead, VolumeVerb.VolumeKeepSnapshot,
         ],
     };
 
