@@ -34,7 +34,9 @@ internal sealed class CopyServer(StandbyParts parts, Func<IEnumerable<OwnedGroup
         {
             while (await standby.ReadAsync(CopyRequest.Parser, stop) is var request
                 && owned().FirstOrDefault(g => IsFor(g.Order, standby.PeerId, request)) is { } group)
-                if (request.Lease is null)
+                if (request.Older is not null)
+                    await group.SendOlderAsync(standby, request);
+                else if (request.Lease is null)
                     await group.AnswerAsync(standby, request);
                 else
                     answeredMs = await AnswerOfferAsync(standby, request.Lease.Extends, group, answeredMs, stop);

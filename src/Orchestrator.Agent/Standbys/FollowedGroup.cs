@@ -27,6 +27,8 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private long _bytes, _goodMs = parts.Time.NowMs();
     private bool _isStuck;
 
+    private HistoryLink History => LazyInitializer.EnsureInitialized(ref field, () => new(Parts, ConnectAsync));
+
     /// <summary>The room that old snapshots must make for the next copy.</summary>
     public long WantedBytes => _room.WantedBytes;
 
@@ -35,6 +37,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     {
         (volume.Problem, volume.IsStuck) = (Problem ?? _pullProblem ?? "", _isStuck && Order.Owner is not null);
         (volume.HasImages, volume.ReceivedBytes) = (Order.Images.All(_pulled.Contains), Interlocked.Read(ref _bytes));
+        volume.LacksHistory = History.IsFetching;
         if (_received is { } last && last.Snapshot == volume.Snapshot)
             (volume.FreshMs, volume.Handover) = (CopyTime.FreshMs(last.Asked, Parts.Now()), last.Handover);
     }
@@ -43,7 +46,8 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     {
         using var link = new LeaseLink(Parts, ConnectAsync);
         await Task.WhenAll(
-            RepeatAsync(PullAsync), RepeatAsync(TryCopyAsync), RepeatAsync(() => link.StepAsync(Order, Ended)));
+            RepeatAsync(PullAsync), RepeatAsync(TryCopyAsync), RepeatAsync(() => link.StepAsync(Order, Ended)),
+            RepeatAsync(() => History.StepAsync(Order, _received?.Snapshot, Ended)));
         _owner?.Dispose();
     }
 

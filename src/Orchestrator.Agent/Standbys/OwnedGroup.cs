@@ -52,6 +52,23 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
         }
     }
 
+    /// <summary>Sends a snapshot of the history. Unsent data stays here, because it is reported by its node.</summary>
+    public async Task SendOlderAsync(CopyConnection standby, CopyRequest request)
+    {
+        var known = request.Volumes.First(volume => volume.Name == request.Older.Volume);
+        var own = Parts.Snapshots.List(known.Name).Where(snapshot => snapshot.Kind != PoolSnapshot.Unsent);
+        var next = SnapshotHistory.Next([.. own.Select(each => each.Name)], known.Snapshots, request.Older.Before);
+        using var pin = Parts.Snapshots.Pin(next?.Snapshot ?? "");
+        using var parentPin = Parts.Snapshots.Pin(next?.Parent ?? "");
+        await standby.WriteAsync(new CopyAnswer { Snapshot = next?.Snapshot ?? "" }, Ended);
+        if (next is not var (snapshot, parent))
+            return;
+        await Parts.Snapshots.SendAsync(
+            known.Name, snapshot, parent, SendFormats.For(request.ReadsHoles),
+            stream => standby.WriteStreamAsync(stream, Ended), Ended);
+        await standby.EndStreamAsync(Ended);
+    }
+
     private async Task SendCopyAsync(CopyConnection standby, CopyRequest request)
     {
         var (snapshot, askedMs) = ("", Parts.Time.NowMs());

@@ -62,9 +62,15 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             || facts.LagMs(copy) > (group.Record.Moves ? HandoverMs : HandoverLagMs)
             ? $"{standby.Hostname} still copies it"
         : !copy.HasImages ? $"{standby.Hostname} still pulls the image"
+        : AwaitsHistory(group, facts) ? $"{standby.Hostname} still copies its older snapshots"
         : group.Record.Moves || !group.Users.Any(user => user.IsHealthy()) ? null
         : IsBackingOff(group, facts, group.Record.FailedHandovers) ? "the last handover has failed, and the next waits"
         : KeptAvailable(group) ?? FindMovingSlot(group);
+
+    // The former owner may be removed right after a move. One that shuts down cannot wait, and comes back.
+    private static bool AwaitsHistory(StandbyGroup group, StandbyFacts facts) =>
+        group.Owner?.PlannedStop == PlannedStop.StopNone
+        && facts.On(group.Record.NodeId, group).Any(copy => copy.LacksHistory);
 
     // After a handover, nothing could show that the owner had returned with an older disk.
     private static string? FindUnseenCopy(StandbyGroup group) => group.Copies

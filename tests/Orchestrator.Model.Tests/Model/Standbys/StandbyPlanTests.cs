@@ -114,6 +114,19 @@ public sealed class StandbyPlanTests
     }
 
     [Fact]
+    public void A_handover_waits_until_the_standby_has_the_older_snapshots()
+    {
+        Start(Database(0));
+        _cluster.Drain("a");
+
+        Report(100, copy => copy.LacksHistory = true);
+        Assert.Equal(1, _cluster.Running("shop/db"));
+        Report(100);
+
+        Assert.Equal(0, _cluster.Running("shop/db"));
+    }
+
+    [Fact]
     public void The_replica_runs_on_its_drained_node_again_after_a_failed_handover()
     {
         Start(Database(0));
