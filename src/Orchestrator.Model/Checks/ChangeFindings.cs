@@ -36,7 +36,7 @@ public static class ChangeFindings
             .. change.Operations.Select(operation => OfScale(before, operation.ScaleService)).OfType<ChangeFinding>(),
             .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
             .. UntiedChecks.OfMoves(before, after, facts), .. HolderChecks.Of(before, after),
-            .. MemberChecks.Of(before, after),
+            .. MemberChecks.Of(before, after), .. RemovalChecks.OfMoves(before, change),
             .. MoveChecks.Of(before, after, facts, stacks.Exists(stack => stack.IsReturn)),
         ];
     }
