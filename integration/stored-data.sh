@@ -508,7 +508,7 @@ check_stack_backup() {
   [ "$(grep -oP 'will restore volume ledger_.* backup of \K.*' <<<"$plan" | uniq -c | awk '{ print $1 }')" = 2 ] ||
     fail "the backups of ledger: expected two of one moment, found: $plan"
   expect_ledger saved
-  orc volume backup restore ledger_rows --stop
+  orc volume backup restore ledger_rows --alone --stop
   expect '^later-rows$' exec ledger/rows.1 /busybox cat /data/file
 }
 

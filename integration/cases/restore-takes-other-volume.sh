@@ -10,7 +10,8 @@ must inside shop/web 'echo picture >/uploads/logo; echo first >/orders/list'
 must schedule shop_orders
 must schedule shop_uploads
 must inside shop/web 'rm /uploads/logo; echo second >>/orders/list'
-as_before orc volume backup restore shop_uploads --stop
+orc volume backup restore shop_uploads --stop >/dev/null 2>&1 && wrong "the script has not had to choose"
+as_before orc volume backup restore shop_uploads --alone --stop
 within 40 "inside shop/web true" || missing "the service does not return"
 [ "$(inside shop/web 'cat /uploads/logo')" = picture ] || wrong "the uploads are not restored"
 orders=$(inside shop/web 'echo $(cat /orders/list)') || missing "the service does not answer"
