@@ -72,7 +72,8 @@ copy_built() { # PROGRAM DIRECTORY
 
 # The tests use little of the large packages, so compiling all of them would waste time.
 make_ready_to_run() { # The input names the files.
-  local assemblies assembly packages version skipped='BouncyCastle|MailKit|MimeKit|SharpCompress|Drawing|Zstd|runtimes/'
+  local assemblies assembly packages version
+  local skipped='AWSSDK|BouncyCastle|MailKit|MimeKit|SharpCompress|Drawing|Zstd|runtimes/'
   mapfile -t assemblies < <(grep '\.dll$' | grep -vE "$skipped")
   [ ${#assemblies[@]} -gt 0 ] || return 0
   echo "compiling orcd for a quick start"

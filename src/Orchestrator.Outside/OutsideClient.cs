@@ -8,7 +8,8 @@ public static class OutsideClient
     public static HttpRequestOptionsKey<bool> MayUsePlainHttp { get; } = new HttpRequestOptionsKey<bool>("plain");
 
     /// <summary>Returns a client that has no time limit for a whole request, so the caller must set one.</summary>
-    public static HttpClient Create(OutsideOptions options)
+    /// <param name="first">A handler of the caller, which gets each request before all others.</param>
+    public static HttpClient Create(OutsideOptions options, DelegatingHandler? first = null)
     {
         var connections = new SocketsHttpHandler
         {
@@ -30,7 +31,8 @@ public static class OutsideClient
             handler = new RateLimitHandler(new RateLimitRule(options.RateLimitPatience)) { InnerHandler = handler };
         if (options.Redirects != Redirects.Refuse)
             handler = new RedirectHandler(options.Redirects) { InnerHandler = handler };
-        var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        first?.InnerHandler = handler;
+        var client = new HttpClient(first ?? handler) { Timeout = Timeout.InfiniteTimeSpan };
         // GitHub's API refuses requests without this header.
         client.DefaultRequestHeaders.UserAgent.ParseAdd("orchestrator/0.1");
         return client;

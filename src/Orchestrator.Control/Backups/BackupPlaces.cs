@@ -17,7 +17,7 @@ internal static class BackupPlaces
     /// Returns whether an error comes from the directory or bucket of the backups, or from its settings.
     /// </summary>
     public static bool IsFailure(Exception e) => e is IOException or UnauthorizedAccessException or InvalidDataException
-        or HttpRequestException or System.Xml.XmlException;
+        or HttpRequestException;
 
     /// <summary>Returns whether a failure comes from a lack of room. restic and S3 servers tell that only in words.
     /// </summary>

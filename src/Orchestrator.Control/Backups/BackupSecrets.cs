@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Control.S3;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Control.S3;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 
@@ -38,7 +39,11 @@ internal sealed record ResticSettings(BackupPlan Plan, BackupSecrets Secrets, st
             AddBucket(variables, Secrets.ServerOf(Plan));
         else
             variables["RESTIC_REPOSITORY"] = $"local:{Path.Combine(Plan.Place, Repository)}";
-        return new OutsideProgram(Program, ["--no-cache", "--quiet", .. arguments]) { Variables = variables };
+        string[] lookup = IsS3 && Secrets.ServerOf(Plan).HasBucketInHost ? ["--option=s3.bucket-lookup=dns"] : [];
+        return new OutsideProgram(Program, ["--no-cache", "--quiet", .. lookup, .. arguments])
+        {
+            Variables = variables,
+        };
     }
 
     /// <summary>Removes the secrets from a message, in which restic may quote the answer of an S3 server.</summary>
@@ -49,10 +54,8 @@ internal sealed record ResticSettings(BackupPlan Plan, BackupSecrets Secrets, st
 
     private void AddBucket(Dictionary<string, string?> variables, S3Server server)
     {
-        // Without a key, restic would look for one at the addresses of cloud providers.
-        if (server.AccessKey.Length == 0 || server.SecretKey.Length == 0)
-            throw new InvalidDataException("an access key and its secret key are needed");
-        var address = new Uri(server.Url);
+        server.CheckKey();
+        var address = server.AddressFor(BucketAndPrefix[0]);
         if (address.PathAndQuery != "/")
             throw new InvalidDataException("restic cannot use an --endpoint with a path; name only the server");
         if (BucketAndPrefix.Any(part => part is "" or "." or ".."))

@@ -1,3 +1,4 @@
+using Orchestrator.Control.S3;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;

@@ -1,4 +1,5 @@
-using System.Xml.Linq;
+using Orchestrator.Control.S3;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Backups;
 
@@ -7,7 +8,7 @@ internal sealed class S3Place : IBackupPlace
 {
     public const string Scheme = "s3://";
 
-    private const int NamesMost = 100_000, MaxSizes = 2_000_000;
+    private const int MaxNames = 100_000, MaxSizes = 2_000_000;
 
     private readonly S3Bucket _bucket;
     private readonly string _prefix;
@@ -15,68 +16,42 @@ internal sealed class S3Place : IBackupPlace
     /// <param name="url">The bucket, and a prefix for the names of files: "s3://BUCKET/PREFIX".</param>
     /// <param name="server">The server, and the key that it accepts.</param>
     /// <param name="timing">The times for repeated requests, or null for the usual ones.</param>
+    /// <param name="proxy">The proxy, or null for that of this process.</param>
     /// <exception cref="InvalidDataException">The URL has no bucket, or a setting of the server is wrong.</exception>
-    public S3Place(string url, S3Server server, S3Timing? timing = null)
+    public S3Place(string url, S3Server server, S3Timing? timing = null, EnvironmentProxy? proxy = null)
     {
         (var bucket, _prefix) = Split(url);
-        if (server.AccessKey.Length == 0 || server.SecretKey.Length == 0)
-            throw new InvalidDataException("an access key and its secret key are needed");
-        if (!Uri.TryCreate(server.Url, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https"))
-            throw new InvalidDataException(
-                $"'{server.Url}' is no URL of an S3 server; it must begin with https:// or http://");
-        if (address.UserInfo.Length > 0)
-            throw new InvalidDataException("the URL of the S3 server must not contain a key; use --access-key instead");
-        _bucket = new(bucket, server, timing ?? S3Timing.Usual);
+        _bucket = new S3Bucket(bucket, server, timing ?? S3Timing.Usual, proxy ?? EnvironmentProxy.Current);
     }
 
     // No temporary name is needed, because an S3 server shows a file only after it has received the whole file.
     public Task<long> PutAsync(
         string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<long> expectedBytes,
         CancellationToken cancellation) =>
-        new S3Upload(_bucket, UrlOf(name), expectedBytes).RunAsync(content, cancellation);
+        new S3Upload(_bucket, _prefix + name, expectedBytes).RunAsync(content, cancellation);
 
     public async Task<IReadOnlyList<string>> ListAsync(string start, CancellationToken cancellation) =>
-        [.. (await ListFilesAsync(start, NamesMost, cancellation)).Keys];
+        [.. (await ListFilesAsync(start, MaxNames, cancellation)).Keys];
 
     public Task<Dictionary<string, long>> ListSizesAsync(string folder, CancellationToken cancellation) =>
         ListFilesAsync($"{folder}/", MaxSizes, cancellation);
 
     public async Task<Stream> ReadAsync(string name, CancellationToken cancellation) =>
-        await S3Download.OpenAsync(_bucket, UrlOf(name), cancellation);
+        await S3Download.OpenAsync(_bucket, _prefix + name, cancellation);
 
     public Task ReadPartAsync(string name, long offset, Memory<byte> buffer, CancellationToken cancellation) =>
-        S3Download.ReadPartAsync(_bucket, UrlOf(name), offset, buffer, cancellation);
+        S3Download.ReadPartAsync(_bucket, _prefix + name, offset, buffer, cancellation);
 
-    public async Task DeleteAsync(string name, CancellationToken cancellation)
-    {
-        using var answer = await _bucket.SendAsync(HttpMethod.Delete, UrlOf(name), default, cancellation);
-    }
+    public Task DeleteAsync(string name, CancellationToken cancellation) => _bucket.SendAsync(
+        s3 => s3.DeleteObjectAsync(_bucket.Name, _prefix + name, cancellation), isUpload: false, cancellation);
 
     public void Dispose() => _bucket.Dispose();
 
     private async Task<Dictionary<string, long>> ListFilesAsync(string start, int limit, CancellationToken cancellation)
     {
-        var (sizes, next, wanted) = (new Dictionary<string, long>(), "", _prefix + start);
-        do
-        {
-            var page = next.Length == 0 ? "" : $"continuation-token={Uri.EscapeDataString(next)}&";
-            var url = $"{_bucket.UrlOf(null)}?{page}list-type=2&prefix={Uri.EscapeDataString(wanted)}";
-            var list = await _bucket.AskAsync(HttpMethod.Get, url, default, cancellation);
-            foreach (var key in list.Descendants().Where(each => each.Name.LocalName == "Key"))
-                if (key.Value.StartsWith(wanted, StringComparison.Ordinal))
-                    sizes[key.Value[_prefix.Length..]] = SizeBeside(key);
-            if (sizes.Count > limit)
-                throw new InvalidDataException($"more than {limit} files have names that begin with {wanted}");
-            next = S3Connection.Values(list, "NextContinuationToken").FirstOrDefault("");
-        }
-        while (next.Length > 0);
-        return sizes;
+        var sizes = await _bucket.ListAsync(_prefix + start, limit, cancellation);
+        return sizes.ToDictionary(file => file.Key[_prefix.Length..], file => file.Value);
     }
-
-    private static long SizeBeside(XElement key) =>
-        long.TryParse(key.Parent?.Element(key.Name.Namespace + "Size")?.Value, out var size) ? size : 0;
-
-    private string UrlOf(string name) => _bucket.UrlOf(_prefix + name);
 
     private static (string Bucket, string Prefix) Split(string url)
     {

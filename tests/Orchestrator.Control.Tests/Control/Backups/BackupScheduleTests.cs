@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Orchestrator.Control.Backups;
+using Orchestrator.Control.S3;
 using Orchestrator.Model;
+using Orchestrator.Tests.Control.S3;
 using Orchestrator.Transport;
 using Xunit;
 

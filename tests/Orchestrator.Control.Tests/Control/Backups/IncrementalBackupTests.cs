@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Control.Backups;
 using Orchestrator.Model;
+using Orchestrator.Tests.Control.S3;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;

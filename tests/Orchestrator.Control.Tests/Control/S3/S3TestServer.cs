@@ -1,26 +1,29 @@
 using System.Diagnostics;
 using System.Net;
-using System.Security.Cryptography;
-using Orchestrator.Control.Backups;
+using Orchestrator.Control.S3;
+using Orchestrator.Outside;
 using Xunit;
 
-namespace Orchestrator.Tests.Control.Backups;
+namespace Orchestrator.Tests.Control.S3;
 
 /// <summary>A real S3 server on loopback: SeaweedFS, with one empty bucket called "backups".</summary>
 internal sealed class S3TestServer : IAsyncDisposable
 {
     public const string AccessKey = "orc-key", SecretKey = "orc-very-secret";
 
-    private static readonly string s_program = Path.Combine(SourceTree.Root, ".cache/seaweedfs/bin/weed");
+    private static readonly string Program = Path.Combine(SourceTree.Root, ".cache/seaweedfs/bin/weed");
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-s3-");
     private Process? _server;
 
     public string Url { get; private set; } = "";
 
+    public S3Bucket OpenBucket() =>
+        new S3Bucket("backups", new S3Server(Url, "", AccessKey, SecretKey), S3Timing.Usual, EnvironmentProxy.Current);
+
     public static async Task<S3TestServer> StartAsync()
     {
-        if (!File.Exists(s_program))
+        if (!File.Exists(Program))
             Assert.Skip("needs SeaweedFS: scripts/conda.sh");
         var server = new S3TestServer();
         await server.RunAsync();
@@ -48,7 +51,7 @@ internal sealed class S3TestServer : IAsyncDisposable
             """);
         var port = TestPorts.Next();
         Url = $"http://127.0.0.1:{port}";
-        _server = Process.Start(new ProcessStartInfo(s_program, Arguments(settings, port))
+        _server = Process.Start(new ProcessStartInfo(Program, Arguments(settings, port))
         {
             RedirectStandardError = true, RedirectStandardOutput = true,
         })!;
@@ -78,18 +81,15 @@ internal sealed class S3TestServer : IAsyncDisposable
     // Returns whether the server works. This request creates the bucket.
     private async Task<bool> IsReadyAsync()
     {
-        using var client = new HttpClient();
-        using var request = new HttpRequestMessage(HttpMethod.Put, $"{Url}/backups");
-        var nothing = S3Signature.Hex(SHA256.HashData([]));
-        S3Signature.Sign(request, nothing, new(Url, "", AccessKey, SecretKey), DateTimeOffset.UtcNow);
+        using var bucket = OpenBucket();
         try
         {
-            using var answer = await client.SendAsync(request, ServerGroup.Deadline);
-            return answer.IsSuccessStatusCode || answer.StatusCode == HttpStatusCode.Conflict;
+            await bucket.SendOnceAsync(s3 => s3.PutBucketAsync(bucket.Name, ServerGroup.Deadline));
+            return true;
         }
-        catch (HttpRequestException)
+        catch (IOException e)
         {
-            return false;
+            return e is S3RefusedException { Status: HttpStatusCode.Conflict };
         }
     }
 }

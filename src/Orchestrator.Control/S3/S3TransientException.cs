@@ -1,4 +1,4 @@
-namespace Orchestrator.Control.Backups;
+namespace Orchestrator.Control.S3;
 
 /// <summary>A failure of a request to an S3 server that may not happen again.</summary>
 internal sealed class S3TransientException(string message, bool hasAnswered) : IOException(message)

@@ -1,38 +1,40 @@
 using System.Buffers;
+using System.Net;
 using System.Net.Http.Headers;
+using Amazon.S3.Model;
 using Orchestrator.Oci;
 
-namespace Orchestrator.Control.Backups;
+namespace Orchestrator.Control.S3;
 
 /// <summary>Reads a file from S3. After a broken or silent connection, it continues at the same byte.</summary>
 internal sealed class S3Download : ReadOnlyStream
 {
     private readonly S3Bucket _bucket;
-    private readonly string _url;
+    private readonly string _key;
     private readonly CancellationToken _cancellation;
     private Stream? _body;
     private string? _tag;
     private long _received;
     private long? _last;
 
-    private S3Download(S3Bucket bucket, string url, CancellationToken cancellation) =>
-        (_bucket, _url, _cancellation) = (bucket, url, cancellation);
+    private S3Download(S3Bucket bucket, string key, CancellationToken cancellation) =>
+        (_bucket, _key, _cancellation) = (bucket, key, cancellation);
 
     /// <param name="bucket">The bucket of the file.</param>
-    /// <param name="url">The URL of the file.</param>
+    /// <param name="key">The key of the file.</param>
     /// <param name="cancellation">Also ends all later reads.</param>
-    public static async Task<S3Download> OpenAsync(S3Bucket bucket, string url, CancellationToken cancellation)
+    public static async Task<S3Download> OpenAsync(S3Bucket bucket, string key, CancellationToken cancellation)
     {
-        var download = new S3Download(bucket, url, cancellation);
+        var download = new S3Download(bucket, key, cancellation);
         download._body = await bucket.RepeatAsync(download.RequestRestAsync, isUpload: false, cancellation);
         return download;
     }
 
     /// <summary>Fills the buffer with the bytes from an offset on.</summary>
     public static async Task ReadPartAsync(
-        S3Bucket bucket, string url, long offset, Memory<byte> buffer, CancellationToken cancellation)
+        S3Bucket bucket, string key, long offset, Memory<byte> buffer, CancellationToken cancellation)
     {
-        await using var download = new S3Download(bucket, url, cancellation)
+        await using var download = new S3Download(bucket, key, cancellation)
         {
             _received = offset, _last = offset + buffer.Length - 1,
         };
@@ -73,7 +75,7 @@ internal sealed class S3Download : ReadOnlyStream
     {
         try
         {
-            return await _bucket.Connection.ReadAsync(_body ??= await RequestRestAsync(), buffer, _cancellation);
+            return await _bucket.Silence.ReadAsync(_body ??= await RequestRestAsync(), buffer, _cancellation);
         }
         catch (S3TransientException)
         {
@@ -84,17 +86,31 @@ internal sealed class S3Download : ReadOnlyStream
 
     private async Task<Stream> RequestRestAsync()
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, _url);
-        request.Headers.Range = _received > 0 || _last is not null ? new RangeHeaderValue(_received, _last) : null;
-        if (_tag is not null)
-            request.Headers.TryAddWithoutValidation("If-Match", _tag);
-        var answer = await _bucket.Connection.SendAsync(request, default, _cancellation);
-        if ((answer.Content.Headers.ContentRange?.From ?? 0) != _received)
+        var request = new GetObjectRequest
+        {
+            BucketName = _bucket.Name, Key = _key, EtagToMatch = _tag,
+            ByteRange = new ByteRange(FormattableString.Invariant($"bytes={_received}-{_last}")),
+        };
+        try
+        {
+            return Accept(await _bucket.SendOnceAsync(s3 => s3.GetObjectAsync(request, _cancellation)));
+        }
+        // An empty file has no range.
+        catch (S3RefusedException e) when (e.Status == HttpStatusCode.RequestedRangeNotSatisfiable && _received == 0)
+        {
+            return Null;
+        }
+    }
+
+    private Stream Accept(GetObjectResponse answer)
+    {
+        var first = ContentRangeHeaderValue.TryParse(answer.ContentRange, out var range) ? range.From : 0;
+        if (first != _received)
         {
             answer.Dispose();
             throw new IOException($"the connection broke, and the S3 server cannot continue at byte {_received}");
         }
-        _tag ??= answer.Headers.NonValidated.TryGetValues("ETag", out var tag) ? tag.ToString() : null;
-        return await answer.Content.ReadAsStreamAsync(_cancellation);
+        _tag ??= answer.ETag;
+        return answer.ResponseStream;
     }
 }

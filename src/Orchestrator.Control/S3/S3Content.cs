@@ -1,22 +1,20 @@
 using System.Net;
-using System.Security.Cryptography;
 
-namespace Orchestrator.Control.Backups;
+namespace Orchestrator.Control.S3;
 
 /// <summary>The body of a request to S3. It reports its progress, because a slow line is not a silent server.</summary>
 internal sealed class S3Content : HttpContent
 {
     private const int SliceBytes = 64 << 10;
 
-    private readonly ReadOnlyMemory<byte> _content;
+    private readonly HttpContent _content;
     private readonly Action _onProgress;
 
-    public S3Content(ReadOnlyMemory<byte> content, Action onProgress)
+    public S3Content(HttpContent content, Action onProgress)
     {
         (_content, _onProgress) = (content, onProgress);
-#pragma warning disable CA5351 // Buckets with Object Lock demand this checksum. The signature relies on SHA-256.
-        Headers.ContentMD5 = MD5.HashData(content.Span);
-#pragma warning restore CA5351
+        foreach (var (name, values) in content.Headers.NonValidated)
+            Headers.TryAddWithoutValidation(name, values);
     }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
@@ -25,16 +23,19 @@ internal sealed class S3Content : HttpContent
     protected override async Task SerializeToStreamAsync(
         Stream stream, TransportContext? context, CancellationToken cancellationToken)
     {
-        for (var at = 0; at < _content.Length; at += SliceBytes)
+        var (source, slice) = (await _content.ReadAsStreamAsync(cancellationToken), new byte[SliceBytes]);
+        // .NET sends a request again by itself if a proxy asks for a login.
+        source.Position = 0;
+        while (await source.ReadAsync(slice, cancellationToken) is var read and > 0)
         {
-            await stream.WriteAsync(_content.Slice(at, Math.Min(SliceBytes, _content.Length - at)), cancellationToken);
+            await stream.WriteAsync(slice.AsMemory(0, read), cancellationToken);
             _onProgress();
         }
     }
 
     protected override bool TryComputeLength(out long length)
     {
-        length = _content.Length;
-        return true;
+        length = _content.Headers.ContentLength ?? 0;
+        return _content.Headers.ContentLength is not null;
     }
 }

@@ -1,7 +1,9 @@
 using Orchestrator.Control.Backups;
+using Orchestrator.Control.S3;
+using Orchestrator.Tests.Control.Backups;
 using Xunit;
 
-namespace Orchestrator.Tests.Control.Backups;
+namespace Orchestrator.Tests.Control.S3;
 
 public sealed class S3UploadTests
 {
@@ -16,10 +18,9 @@ public sealed class S3UploadTests
 
         await Assert.ThrowsAsync<TimeoutException>(
             () => place.PutAsync(Name, VolumeBackupFileTests.FailAfter(pieces), () => 0, ServerGroup.Deadline));
-        using var bucket = new S3Bucket("backups", server, S3Timing.Usual);
-        var open = await bucket.AskAsync(
-            HttpMethod.Get, bucket.UrlOf(null) + "?uploads=", default, ServerGroup.Deadline);
-        Assert.Empty(S3Connection.Values(open, "UploadId"));
+        using var bucket = s3.OpenBucket();
+        var open = await bucket.SendOnceAsync(all => all.ListMultipartUploadsAsync(bucket.Name, ServerGroup.Deadline));
+        Assert.Empty(open.MultipartUploads ?? []);
         Assert.Empty(await place.ListAsync("", ServerGroup.Deadline));
 
         var content = pieces.Select(p => (ReadOnlyMemory<byte>)p).ToAsyncEnumerable();
@@ -34,5 +35,9 @@ public sealed class S3UploadTests
             Assert.True(found.AsSpan().SequenceEqual(piece));
         }
         Assert.Equal(-1, read.ReadByte());
+
+        await place.PutAsync("empty", default, ServerGroup.Deadline);
+        await using var empty = await place.ReadAsync("empty", ServerGroup.Deadline);
+        Assert.Equal(-1, empty.ReadByte());
     }
 }
