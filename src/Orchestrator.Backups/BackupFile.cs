@@ -22,7 +22,8 @@ public static class BackupFile
     /// <param name="now">The time of the backup.</param>
     public static void Write(Stream output, ClusterState state, byte[]? dataKey, string password, DateTimeOffset now)
     {
-        using var key = EncryptionKey.WriteStart(output, Magic, password);
+        output.Write(Magic);
+        using var key = EncryptionKey.WriteSalt(output, password);
         using var content = new EncryptedStream(output, key);
         new BackupHead
         {
@@ -37,8 +38,11 @@ public static class BackupFile
     /// <exception cref="InvalidDataException">The file is no backup or damaged, or the password is wrong.</exception>
     public static Backup Read(Stream input, string password)
     {
-        using var key = EncryptionKey.ReadStart(input, Magic, password)
-            ?? throw new InvalidDataException("this file is not a backup of a cluster");
+        Span<byte> magic = stackalloc byte[Magic.Length];
+        input.ReadAtLeast(magic, magic.Length, throwOnEndOfStream: false);
+        if (!magic.SequenceEqual(Magic))
+            throw new InvalidDataException("this file is not a backup of a cluster");
+        using var key = EncryptionKey.ReadSalt(input, password);
         using var content = new DecryptedStream(input, key);
         var head = BackupHead.Parser.ParseDelimitedFrom(content);
         if (head.Format != Format)

@@ -69,7 +69,8 @@ internal sealed class ContentBackup(
         foreach (var node in holders)
             try
             {
-                var content = VolumeBackupFile.WriteAsync(head, password, read(node, blob, cancellation), cancellation);
+                var content = VolumeBackupFile.WriteAsync(
+                    head, password, state.FormatLevel, read(node, blob, cancellation), cancellation);
                 await place.PutAsync(_names.Of(blob.Digest), content, () => blob.Size, cancellation);
                 return null;
             }

@@ -98,8 +98,8 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
         return AtPlaceAsync(async () => Bytes = await (schedule.Incremental
             ? Incremental.PutAsync(tar, cancellation, head.Together)
             : Place.PutAsync(
-                Name, VolumeBackupFile.WriteAsync(head, secrets.Password, tar, cancellation), () => _volumeBytes,
-                cancellation)));
+                Name, VolumeBackupFile.WriteAsync(head, secrets.Password, cluster.FormatLevel, tar, cancellation),
+                () => _volumeBytes, cancellation)));
     }
 
     /// <summary>Releases the repository, whether the backup was stored or not.</summary>

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Control.Backups;
 public sealed class VolumeBackupFileTests
 {
     private const string Password = "correct horse";
+    private const int SharedBytes = 8 + EncryptionKey.SaltBytes, StartBytes = SharedBytes + EncryptionKey.FileSaltBytes;
 
     [Fact]
     public Task Any_pieces_are_read_back() => Gen.Int[0, 200_000].Array[0, 6].Seeded().SampleAsync(async sizes =>
@@ -25,8 +26,8 @@ public sealed class VolumeBackupFileTests
         var file = new MemoryStream();
         await WriteAsync(new ReadOnlyMemory<byte>[] { Noise(200_000) }.ToAsyncEnumerable(), file);
         var whole = file.ToArray();
-        const int FirstPartEnd = 8 + 16 + 4 + EncryptionKey.PartBytes + EncryptionKey.TagBytes;
-        foreach (var length in new[] { 5, FirstPartEnd, whole.Length - 1 })
+        const int FirstPartEnd = StartBytes + 4 + EncryptionKey.PartBytes + EncryptionKey.TagBytes;
+        foreach (var length in new[] { 5, 20, 40, FirstPartEnd, whole.Length - 1 })
             Assert.Throws<InvalidDataException>(() => Read(whole[..length]));
         Assert.Throws<InvalidDataException>(() => VolumeBackupFile.Open(new MemoryStream(whole), "wrong horse"));
         whole[150_000] ^= 1;
@@ -39,6 +40,39 @@ public sealed class VolumeBackupFileTests
         var file = new MemoryStream();
         await Assert.ThrowsAsync<TimeoutException>(() => WriteAsync(FailAfter(Noise(200_000)), file));
         Assert.Contains("its end is missing", Assert.Throws<InvalidDataException>(() => Read(file.ToArray())).Message);
+    }
+
+    [Fact]
+    public async Task Files_share_the_salt_of_the_password_but_not_their_key()
+    {
+        var (first, second) = (await WriteEmptyAsync(FormatLevel.Newest), await WriteEmptyAsync(FormatLevel.Newest));
+
+        Assert.Equal(first[..SharedBytes], second[..SharedBytes]);
+        Assert.NotEqual(first[StartBytes..], second[StartBytes..]);
+        Assert.Empty(Read(second));
+        Assert.Throws<InvalidDataException>(() => Read([.. first[..StartBytes], .. second[StartBytes..]]));
+    }
+
+    [Fact]
+    public async Task A_cluster_with_an_earlier_server_writes_the_form_that_this_server_knows()
+    {
+        var file = await WriteEmptyAsync(FormatLevel.Eighth - 1);
+
+        Assert.Equal("ORCVOLB\n"u8, file.AsSpan(0, 8));
+        Assert.Empty(Read(file));
+    }
+
+    /// <summary>Node.js has made these files, so they fix both derivations apart from our code.</summary>
+    [Theory]
+    [InlineData("T1JDVk9MQgoAAQIDBAUGBwgJCgsMDQ4PGQAAAJCWCDrsWTvQK2Xr/dchXlanB0H9Cd98oNJ2A0MOYiVmr9JQjEZmpiQ6")]
+    [InlineData("T1JDVk9MMgoAAQIDBAUGBwgJCgsMDQ4PICEiIyQlJicoKSorLC0uLzAxMjM0NTY3ODk6Ozw9Pj8ZAAAA"
+        + "cwfxqm1o24LUGJGHqk/Ts/17/v69Ze36Pldq83bVNAaobFbCssRpHwg=")]
+    public void Both_forms_are_known_and_read(string stored)
+    {
+        var file = Convert.FromBase64String(stored);
+
+        Assert.True(VolumeBackupFile.IsOne(new MemoryStream(file)));
+        Assert.Equal("tar"u8, Read(file));
     }
 
     internal static byte[] Noise(int size)
@@ -56,11 +90,19 @@ public sealed class VolumeBackupFileTests
         throw new TimeoutException();
     }
 
-    private static async Task WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> tar, MemoryStream file)
+    private static async Task WriteAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> tar, MemoryStream file, int level = FormatLevel.Newest)
     {
         var head = new BackupHead { Volume = "shop_data" };
-        await foreach (var piece in VolumeBackupFile.WriteAsync(head, Password, tar, CancellationToken.None))
+        await foreach (var piece in VolumeBackupFile.WriteAsync(head, Password, level, tar, CancellationToken.None))
             file.Write(piece.Span);
+    }
+
+    private static async Task<byte[]> WriteEmptyAsync(int level)
+    {
+        var file = new MemoryStream();
+        await WriteAsync(AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), file, level);
+        return file.ToArray();
     }
 
     private static byte[] Read(byte[] file)
