@@ -21,6 +21,9 @@ internal sealed class BackupPlanOptions
         HelpName = "N", DefaultValueFactory = _ => KeepUsually,
     };
 
+    private readonly Option<int?> _weekly = Periods("--keep-weekly", "weeks");
+    private readonly Option<int?> _monthly = Periods("--keep-monthly", "months");
+
     private readonly Option<bool> _off = new("--off") { Description = "make no more backups; those that exist stay" };
 
     private readonly PlaceOptions _reach = new PlaceOptions();
@@ -29,13 +32,15 @@ internal sealed class BackupPlanOptions
     public void AddTo(Command command, Argument<string?> place)
     {
         command.Add(place);
-        foreach (var option in new Option[] { _when, _keep, _off })
+        foreach (var option in new Option[] { _when, _keep, _weekly, _monthly, _off })
             command.Add(option);
         _reach.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(_off) && result.GetValue(place) is not null)
                 result.AddError("--off ends the scheduled backups, so it takes no PLACE");
+            if (result.GetValue(place) is null && (result.GetResult(_weekly) ?? result.GetResult(_monthly)) is not null)
+                result.AddError("--keep-weekly and --keep-monthly need the PLACE and the other options again");
         });
     }
 
@@ -46,17 +51,28 @@ internal sealed class BackupPlanOptions
         if (place is null)
             return new ScheduleBackupsRequest { Off = parse.GetValue(_off) };
         var reach = await _reach.ReadAsync(session, parse, place, cancellation);
+        var plan = new BackupPlan
+        {
+            Place = place, Schedule = ScheduleOf(parse.GetRequiredValue(_when)), Keep = parse.GetValue(_keep),
+            Endpoint = reach.Endpoint, Region = reach.Region,
+        };
+        if (parse.GetValue(_weekly) is { } weeks)
+            plan.KeepWeekly = weeks;
+        if (parse.GetValue(_monthly) is { } months)
+            plan.KeepMonthly = months;
         return new ScheduleBackupsRequest
         {
-            Plan = new BackupPlan
-            {
-                Place = place, Schedule = ScheduleOf(parse.GetRequiredValue(_when)), Keep = parse.GetValue(_keep),
-                Endpoint = reach.Endpoint, Region = reach.Region,
-            },
+            Plan = plan,
             AccessKey = reach.AccessKey, SecretKey = reach.SecretKey, SessionToken = reach.SessionToken,
             Password = reach.Password,
         };
     }
+
+    private static Option<int?> Periods(string name, string periods) => new Option<int?>(name)
+    {
+        Description = $"also keep the last backup of so many {periods} (default: as before, at first 0)",
+        HelpName = "N",
+    };
 
     // Adds the @ to words such as "daily", because the cluster expects "@daily", as for jobs. Users cannot write the @
     // themselves, because an argument that begins with it names a response file.

@@ -87,7 +87,7 @@ internal static class BackupScheduleCommand
         if (record.Plan is { } plan)
         {
             table.Add("times", plan.Schedule);
-            table.Add("kept", plan.Keep.ToString(CultureInfo.InvariantCulture));
+            table.Add("kept", KeptPeriods.Describe(plan));
             table.Add("next", BackupTimes.NextMs(record) is { } next and > 0
                 ? DateTimeOffset.FromUnixTimeMilliseconds(next).ToString("u", CultureInfo.InvariantCulture) : "now");
         }

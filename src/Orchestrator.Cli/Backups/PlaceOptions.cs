@@ -12,7 +12,8 @@ internal sealed class PlaceOptions
 
     private readonly Option<string> _endpoint = new Option<string>("--endpoint")
     {
-        Description = "URL of the S3 server (default: Amazon)", HelpName = "URL", DefaultValueFactory = _ => "",
+        Description = "URL of the S3 server; https://{bucket}.HOST puts the bucket into the host (default: Amazon)",
+        HelpName = "URL", DefaultValueFactory = _ => "",
     };
 
     private readonly Option<string> _region = new Option<string>("--region")

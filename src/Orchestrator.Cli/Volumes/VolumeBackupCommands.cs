@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
@@ -142,7 +141,7 @@ internal static class VolumeBackupCommands
         var table = new Table("VOLUME", "TIMES", "KEPT", "LAST", "PLACE", "PROBLEM");
         foreach (var (name, record) in answer.Schedules.Select(s => (VolumeSchedules.NameOf(s), s.Record)))
             table.Add(
-                name, record.Plan.Schedule, record.Plan.Keep.ToString(CultureInfo.InvariantCulture),
+                name, record.Plan.Schedule, KeptPeriods.Describe(record.Plan),
                 record.Done is { } done ? $"{Text.Age(done.AtMs, time)} ago" : "", record.Plan.Place,
                 record.Failed?.Error ?? "");
         foreach (var name in answer.Unscheduled)

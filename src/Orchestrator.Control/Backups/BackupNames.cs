@@ -95,6 +95,10 @@ internal sealed record BackupNames(string Start)
         return NewestFirst(others, madeAt).Skip(keep - 1);
     }
 
+    /// <summary>Returns the times of the backups that one cluster has made, newest first.</summary>
+    public IReadOnlyList<DateTimeOffset> TimesOf(IEnumerable<string> names, string id, DateTimeOffset now) =>
+        [.. All(names, now).Where(name => IsOf(name, id)).Select(TimeOf)];
+
     /// <summary>Returns the name of the newest backup.</summary>
     /// <exception cref="InvalidDataException">There is none, or there are backups of several clusters.</exception>
     public string Newest(IEnumerable<string> names, string place, DateTimeOffset now)

@@ -30,11 +30,13 @@ internal static class BackupPlaces
 
     /// <summary>Deletes the oldest backups after a new one was stored.</summary>
     public static async Task PruneAsync(
-        this IBackupPlace place, BackupNames names, string id, int keep, DateTimeOffset madeAt,
+        this IBackupPlace place, BackupNames names, string id, BackupPlan plan, DateTimeOffset madeAt,
         CancellationToken cancellation)
     {
         var stored = await place.ListAsync(names.Start, cancellation);
-        await place.DeleteAllAsync(names.Outdated(stored, id, keep, madeAt), cancellation);
+        var kept = new CalendarRetention(plan.KeepWeekly, plan.KeepMonthly).Choose([names.TimesOf(stored, id, madeAt)]);
+        var old = names.Outdated(stored, id, plan.Keep, madeAt).Where(name => !kept.Contains(BackupNames.TimeOf(name)));
+        await place.DeleteAllAsync(old, cancellation);
     }
 
     public static async Task DeleteAllAsync(

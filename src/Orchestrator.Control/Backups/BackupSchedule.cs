@@ -50,7 +50,8 @@ internal sealed class BackupSchedule(
         {
             SessionToken = request.SessionToken,
         }.Or(BackupSecrets.Of(store.State, key()));
-        if (secrets.Error is { } wrong)
+        KeptPeriods.Inherit(request.Plan, store.State.Cluster!.Backups?.Plan);
+        if ((secrets.Error ?? PlanLevel.Error(request.Plan, store.State.Cluster)) is { } wrong)
             throw Refusals.Invalid(wrong);
         Operation[] schedule =
             [.. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } }];

@@ -78,7 +78,7 @@ internal sealed class ScheduledBackup(NodeBlobs blobs, TimeProvider time)
                 .Where(old => old != name && BackupNames.OfLatest.IsOf(old, id)), stop);
             if (IsLatest)
                 return (bytes, hasContent, null);
-            await place.PruneAsync(BackupNames.OfCluster, id, plan.Keep, now, stop);
+            await place.PruneAsync(BackupNames.OfCluster, id, plan, now, stop);
             await content.PruneAsync(plan.Everything, now, stop);
             return (bytes, hasContent, lack ?? missing);
         }

@@ -34,6 +34,9 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
     /// <summary>True if a failure refuses the schedule, so that no file must remain.</summary>
     public bool IsFirst { get; init; }
 
+    /// <summary>The other volumes that must keep the same moments.</summary>
+    public IReadOnlyList<VolumeSchedule> Peers { private get; init; } = [];
+
     /// <summary>Runs a command in a replica, given its flag and its words.</summary>
     public Func<string, IReadOnlyList<string>, CancellationToken, Task>? RunCommand { private get; init; }
 
@@ -135,7 +138,7 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
     public Task PruneAsync(bool isGood, CancellationToken cancellation)
     {
         var attempt = IsFirst && !isGood ? Name : schedule.Record.Failed?.Name ?? "";
-        var retention = new VolumeRetention(cluster, schedule, secrets, At);
+        var retention = new VolumeRetention(cluster, schedule, secrets, At) { Peers = Peers };
         return AtPlaceAsync(() => retention.PruneAsync(Place, attempt, isGood, cancellation));
     }
 

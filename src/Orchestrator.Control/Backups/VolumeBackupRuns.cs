@@ -124,7 +124,7 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
             IsFirst = isFirst, ReadAhead = new VolumeAhead(work, schedule.Volume, schedule.Node).ReadAsync,
             RunCommand = BackupCommands.For(work.Store.State, schedule, work.Streams) is { } commands
                 ? commands.RunAsync : null,
-            Seat = seat,
+            Seat = seat, Peers = KeptPeriods.PeersOf(work.Store.State, schedule),
         };
 
     // The report names the last attempt that was stored, so that the next backup deletes it. The pause before the next

@@ -107,13 +107,20 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         var secrets = BackupSecrets.Of(schedule, key());
         if (VolumeSchedules.Find(cluster, schedule.Volume, schedule.Node) is not { } old
             || (old.Record.Failed is null && !BackupPlaces.IsFull(failure.Error))
-            || old.Record.Plan.Place != plan.Place || old.Record.Plan.Keep <= plan.Keep
+            || old.Record.Plan.Place != plan.Place
+            || (old.Record.Plan.Keep <= plan.Keep && !KeptPeriods.AreFewer(plan, old.Record.Plan))
             || BackupSecrets.Of(old, key()) != secrets)
             return false;
         var lowered = old.Clone();
         // The retention counts a new backup, which does not exist yet.
         lowered.Record.Plan.Keep = plan.Keep + 1;
-        var retention = new VolumeRetention(cluster, lowered, secrets, proposals.Clock.GetUtcNow()) { IsUrgent = true };
+        (lowered.Record.Plan.KeepWeekly, lowered.Record.Plan.KeepMonthly) = (plan.KeepWeekly, plan.KeepMonthly);
+        var retention = new VolumeRetention(cluster, lowered, secrets, proposals.Clock.GetUtcNow())
+        {
+            // The peers cannot be lowered first, because their backups do not fit either.
+            IsUrgent = true,
+            Peers = KeptPeriods.AreFewer(plan, old.Record.Plan) ? [] : KeptPeriods.PeersOf(store.State, schedule),
+        };
         await PlaceCalls.RunAsync(plan.Place, async stop =>
         {
             using var place = BackupPlaces.Open(plan, secrets);
@@ -159,7 +166,9 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         {
             SessionToken = request.SessionToken,
         }.Or(BackupSecrets.Of(old, key()));
-        if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error) is { } error)
+        KeptPeriods.Inherit(schedule.Record.Plan, old?.Record.Plan);
+        if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error
+            ?? PlanLevel.Error(schedule.Record.Plan, state.Cluster!)) is { } error)
             throw Refusals.Invalid(error);
         schedule.Secrets = secrets.Seal(key(), schedule.Volume);
         return schedule;

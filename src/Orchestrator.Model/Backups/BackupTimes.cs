@@ -19,6 +19,7 @@ public static class BackupTimes
             : schedule.EveryMs is > 0 and < LeastMs
                 ? $"schedule: {plan.Schedule} is too often; the shortest is @every 1m"
             : plan.Keep is < 1 or > KeepMost ? $"keep is {plan.Keep}; it must be 1 to {KeepMost}"
+            : KeptPeriods.Error(plan) is { } periods ? periods
             : plan is { Incremental: true, Everything: false } ? "--state-only excludes --incremental"
             : plan.Place.Length == 0 ? "the place of the backups is missing" : null;
     }

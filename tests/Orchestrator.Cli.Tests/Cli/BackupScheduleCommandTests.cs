@@ -37,6 +37,28 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_the_periods_that_are_named_are_sent_and_all_are_shown()
+    {
+        _cluster.Backups.Plan = new BackupPlan { Schedule = "@daily", Keep = 14, KeepWeekly = 8, KeepMonthly = 12 };
+        string[] command = ["cluster", "backup", "schedule", "/mnt/backups", "--keep-monthly", "12"];
+
+        var (_, output, _) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
+
+        var plan = Assert.Single(_cluster.Requests.OfType<ScheduleBackupsRequest>()).Plan;
+        Assert.Equal((false, 12), (plan.HasKeepWeekly, plan.KeepMonthly));
+        Assert.Contains("14, 8 weekly, 12 monthly", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Periods_without_a_place_are_refused()
+    {
+        var (exitCode, _, error) = await _cluster.OrcAsync(["cluster", "backup", "schedule", "--keep-weekly", "8"]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("need the PLACE", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_wish_for_incremental_backups_is_sent()
     {
         string[] command = ["volume", "backup", "schedule", "shop_data", "/mnt/backups", "--incremental"];

@@ -4,7 +4,7 @@ import { NumberField, SecretField, TextField } from "../ui/fields";
 import { formatBytes } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { Ago, Badge, Prose } from "../ui/marks";
-import { deletesBackups, showPlan } from "./plans";
+import { deletesBackups, describeKept, showPlan } from "./plans";
 
 export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; values: Values }) {
   const known = showPlan(plan);
@@ -24,11 +24,13 @@ export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; val
       <div class="pair">
         <TextField label="Times, in UTC" name="at" value={known.at} required />
         <NumberField label="Backups to keep" name="keep" min={1} value={known.keep} required />
+        <NumberField label="Weekly ones to keep, too" name="keepWeekly" min={0} value={known.keepWeekly} hint="0" />
+        <NumberField label="Monthly ones to keep, too" name="keepMonthly" min={0} value={known.keepMonthly} hint="0" />
         <SecretField label="Password" name="password" hint={hint} required={!plan} />
         <SecretField label="The same again" name="again" hint={hint} required={!plan} />
       </div>
       {deletesBackups(values, plan) && (
-        <Notice tone="warn">All but the newest {values.keep} backups are deleted.</Notice>
+        <Notice tone="warn">Older backups are deleted. These stay: {describeKept(values)}.</Notice>
       )}
       {plan && values.password && (
         <Notice tone="warn">
@@ -61,7 +63,7 @@ export function BackupFacts({ record }: { record?: Message<"BackupRecord"> }) {
         <BackupState record={record} />{" "}
         {plan && (
           <>
-            <code>{showPlan(plan).at}</code> to <code>{plan.place}</code>, which keeps {plan.keep}.
+            <code>{showPlan(plan).at}</code> to <code>{plan.place}</code>, which keeps {describeKept(showPlan(plan))}.
           </>
         )}{" "}
         {done && (

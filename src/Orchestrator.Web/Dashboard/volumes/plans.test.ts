@@ -1,14 +1,33 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readClusterPlan, readPlan, readSchedule, showPlan, toPlanWords } from "./plans";
+import { deletesBackups, describeKept, readClusterPlan, readPlan, readSchedule, showPlan, toPlanWords } from "./plans";
+
+const kept = { keep: 3, keepWeekly: 0, keepMonthly: 12 };
 
 test("a plan that is shown is read back unchanged", () => {
   for (const schedule of ["@every 6h", "0 3 * * *"]) {
-    const ofVolume = { place: "s3://b/p", schedule, keep: 3, endpoint: "https://s3", region: "eu" };
+    const ofVolume = { place: "s3://b/p", schedule, ...kept, endpoint: "https://s3", region: "eu" };
     const ofCluster = { ...ofVolume, everything: true, incremental: true };
     assert.deepEqual(readPlan(showPlan(ofCluster)).plan, ofVolume);
     assert.deepEqual(readClusterPlan(showPlan(ofCluster)).plan, ofCluster);
   }
+});
+
+test("fewer weeks or months delete backups", () => {
+  const plan = {
+    ...kept,
+    place: "/b",
+    schedule: "@daily",
+    endpoint: "",
+    region: "",
+    everything: true,
+    incremental: false,
+  };
+  const values = showPlan(plan);
+  assert.equal(describeKept(values), "3, 12 monthly");
+  assert.match(toPlanWords(values).join(" "), /--keep 3 --keep-monthly 12/);
+  assert.equal(deletesBackups(values, plan), false);
+  assert.equal(deletesBackups({ ...values, keepMonthly: "" }, plan), true);
 });
 
 test("half a credential is refused", () => {

@@ -17,6 +17,8 @@ export function readPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
     place: place.trim(),
     schedule: at.trim().replace(/^[a-z]/i, "@$&"),
     keep: Number(keep),
+    keepWeekly: Number(values.keepWeekly ?? 0),
+    keepMonthly: Number(values.keepMonthly ?? 0),
     endpoint,
     region,
   };
@@ -43,13 +45,22 @@ export function readSchedule(volume: string, node: string, values: Values): Requ
 }
 
 export function deletesBackups(values: Values, plan?: Message<"BackupPlan">): boolean {
-  return !!plan && !!values.keep && Number(values.keep) < plan.keep;
+  if (!plan || !values.keep) return false;
+  return (["keep", "keepWeekly", "keepMonthly"] as const).some((name) => Number(values[name] ?? 0) < (plan[name] ?? 0));
+}
+
+/** Returns a text such as "14, 8 weekly, 12 monthly". */
+export function describeKept({ keep, keepWeekly, keepMonthly }: Values): string {
+  return [keep, Number(keepWeekly) && `${keepWeekly} weekly`, Number(keepMonthly) && `${keepMonthly} monthly`]
+    .filter(Boolean)
+    .join(", ");
 }
 
 export function showPlan(plan?: Message<"BackupPlan">): Values {
   const { place = "", schedule = "daily", keep = 14, endpoint = "", region = "" } = plan ?? {};
   const scope = plan?.everything && { incremental: plan.incremental ? "on" : "" };
-  return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region, ...scope };
+  const periods = { keepWeekly: `${plan?.keepWeekly || ""}`, keepMonthly: `${plan?.keepMonthly || ""}` };
+  return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, ...periods, endpoint, region, ...scope };
 }
 
 /** The commands before and after a backup often have a password, so they stay out, too. */
@@ -61,6 +72,8 @@ export function toPlanWords(values: Values): string[] {
     ...toFlags({
       at: at?.replace(/^@/, ""),
       keep,
+      "keep-weekly": values.keepWeekly,
+      "keep-monthly": values.keepMonthly,
       endpoint: hide(values.endpoint),
       region,
       "access-key": values.accessKey && "ID",

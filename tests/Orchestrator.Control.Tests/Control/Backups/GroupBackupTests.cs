@@ -76,6 +76,20 @@ public sealed class GroupBackupTests : IDisposable
         Assert.Equal(NamesOf(2.5, 3.25, 3.5), _pair.Place.Files);
     }
 
+    // The days 3, 10 and 17 are Sundays.
+    [Fact]
+    public async Task Both_volumes_keep_the_weeks_that_one_asks_for_and_a_moment_that_both_have()
+    {
+        foreach (var day in new[] { 3, 8, 9, 10, 16, 17, 18, 19 })
+            _pair.Plant(day);
+        File.Delete(_pair.Place.PathOf(_pair.NameOf("log", 10)));
+        _pair.Data.Record.Plan.KeepWeekly = 3;
+
+        await _pair.SaveAsync(20);
+
+        Assert.Equal(NamesOf(9, 10, 17, 19, 20).Except([_pair.NameOf("log", 10)]), _pair.Place.Files);
+    }
+
     private static async Task<bool> FailsAsync(int call)
     {
         using var pair = new SavedPair();

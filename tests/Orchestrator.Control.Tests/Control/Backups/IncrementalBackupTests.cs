@@ -205,6 +205,20 @@ public sealed class IncrementalBackupTests : IDisposable
         Assert.Equal(s_small, await ReadAsync(3));
     }
 
+    [Fact]
+    public async Task The_snapshot_of_an_earlier_month_stays()
+    {
+        Plan.KeepMonthly = 2;
+        foreach (var day in new[] { 29, 30, 31, 32 })
+            await StoreAsync(day, s_small);
+
+        await PruneAsync(32);
+
+        Assert.Equal([NameOf(30), NameOf(32)], (await ListAsync()).Order(StringComparer.Ordinal));
+        Assert.Equal(2, Files("snapshots").Length);
+        Assert.Equal(s_small, await ReadAsync(30));
+    }
+
     private async Task CheckSecondBackupAsync()
     {
         var tar = VolumeBackupFileTests.Noise(24 << 20);

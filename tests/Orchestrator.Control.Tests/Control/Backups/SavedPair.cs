@@ -61,6 +61,7 @@ internal sealed class SavedPair : IDisposable
         [
             .. Cluster.VolumeSchedules.Select(schedule => new VolumeBackup(Cluster, schedule, Secrets, Day(day))
             {
+                Peers = [.. Cluster.VolumeSchedules.Where(other => other != schedule)],
                 OpenPlace = (_, _) => Place, RunCommand = (flag, _, _) => RunAsync($"{flag} {schedule.Volume}"),
             }),
         ];
