@@ -14,13 +14,14 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     [Fact]
     public async Task The_schedule_is_sent_with_the_password_and_shown_without_it()
     {
-        _cluster.Backups.Plan = new() { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5, Everything = true };
+        _cluster.Backups.Plan = new() { Place = "/mnt/backups", Schedule = "@hourly", Keep = 5 };
         _cluster.Backups.Failed = new() { AtMs = 1, Error = "disk full" };
         string[] command = ["cluster", "backup", "schedule", "/mnt/backups", "--at", "hourly", "--keep", "5"];
         var (exitCode, output, error) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
         Assert.Equal((0, ""), (exitCode, error));
         var request = Assert.Single(_cluster.Requests.OfType<ScheduleBackupsRequest>());
-        Assert.Equal(("correct horse", _cluster.Backups.Plan), (request.Password, request.Plan));
+        var plan = new BackupPlan(_cluster.Backups.Plan) { Everything = true };
+        Assert.Equal(("correct horse", plan), (request.Password, request.Plan));
         Assert.Contains("disk full", output, StringComparison.Ordinal);
         Assert.DoesNotContain("horse", output, StringComparison.Ordinal);
     }
