@@ -27,6 +27,8 @@ internal sealed class VolumeHold : IAsyncDisposable
 
     private VolumeHold(VolumeProposals proposals, string volume, string nodeId) => (_proposals, _volume, _nodeId) = (proposals, volume, nodeId);
 
+    public string Volume => _volume;
+
     /// <summary>
     /// Returns the operations by which a new leader unblocks all copies of volumes. The transfers for which they were
     /// blocked ended with the last leader.

@@ -44,7 +44,11 @@ internal sealed class VolumeHolds(VolumeProposals changes, ReplicatedStore store
     /// <summary>Proposes operations that end all holds.</summary>
     public async Task EndAsync(IReadOnlyList<Operation> operations)
     {
-        await changes.ProposeAsync(operations);
+        // Only a release ends the hold of shared files, because they have no record that an operation could replace.
+        var releases = from shared in store.State.Cluster!.SharedHolds
+                       where _holds.Exists(hold => hold.Volume == shared.Name)
+                       select new Operation { ReleaseVolume = new ReleaseVolume { Name = shared.Name } };
+        await changes.ProposeAsync([.. operations, .. releases]);
         _holds.Clear();
     }
 

@@ -13,6 +13,8 @@ internal sealed record VolumeMove(Volume Volume, VolumeCopy Copy, Node From, Nod
     public static VolumeMove Plan(ClusterState state, string name, Node from, Node to)
     {
         var (volume, copy, _) = VolumeLookup.Copy(state, name, from.Id);
+        if (SharedData.IsSeenBy(state, volume.Name, from.Id))
+            throw Refusals.Precondition($"all nodes reach the files of {volume.Name}, so there is nothing to move");
         if (copy.Kind == PathKind.PathDevice)
             throw Refusals.Precondition($"volume {volume.Name} is on a block device, which cannot move; if "
                 + $"{to.Hostname} shares that device, add x-orc-shared to the mount");

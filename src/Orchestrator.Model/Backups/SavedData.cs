@@ -121,7 +121,8 @@ public sealed class SavedData
         {
             var hostname = _state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? copy.RemovedNode;
             var schedule = _schedules[volume.Name].OrderBy(each => each.OfCluster)
-                .FirstOrDefault(each => each.Node == hostname || (each.Node.Length == 0 && used.Count == 1));
+                .FirstOrDefault(each => each.Node == hostname
+                    || (each is { Node: "", OfCluster: false } && used.Count == 1));
             var data = new DataCopy(volume, copy, hostname)
             {
                 Schedule = schedule, Mounts = [.. DataMount.Of(_state, volume.Name, copy)],

@@ -51,21 +51,19 @@ public static class SharedData
         from service in state.FormatLevel >= FormatLevel.Eighth ? state.Services.Values : []
         where service is { Removing: false, Run: null, Spec.Container.Mounts.Count: > 0 }
         from mount in service.Spec.Container.Mounts
-        where !mount.ReadOnly && (withDevices || mount.KindOf() != MountKind.BlockDevice)
+        let kind = mount.KindOf()
+        where !mount.ReadOnly && (kind is MountKind.RemoteVolume or MountKind.SharedPath or MountKind.Path
+            or MountKind.BoundVolume || (withDevices && kind == MountKind.BlockDevice))
         from slot in Enumerable.Range(1, Math.Max(1, service.Spec.Replicas))
         let name = NameOf(service.Stack, service.Spec, mount, slot)
-        where name is [_, ..] && mount.KindOf() switch
-        {
-            MountKind.RemoteVolume or MountKind.SharedPath or MountKind.BlockDevice => true,
-            MountKind.Path or MountKind.BoundVolume => NodesWith(state, name).Any(),
-            _ => false,
-        }
+        where name is [_, ..] && (kind is not (MountKind.Path or MountKind.BoundVolume) || NodesWith(state, name).Any())
         select new Writer(name, service, slot, mount);
 
-    // A record stays when a user marks its mount as shared, but only a path that no key covers can differ by node.
+    // A record stays when a user marks its mount as shared, so it counts only while a service is tied to it.
     private static bool HasOwnFiles(ClusterState state, string name, string nodeId) =>
         state.Volumes.GetValueOrDefault(name)?.On(nodeId) is { LeftBehind: false } copy && copy.IsOnlyHere()
-        && FindMount(state, name)?.KindOf() is MountKind.Path or MountKind.BoundVolume;
+        && copy.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId) is { } service
+            && VolumeNames.Tying(service.Stack, service.Spec, user.Slot).Contains(name));
 
     private static IEnumerable<string> NodesWith(ClusterState state, string path) =>
         from copy in state.Volumes.GetValueOrDefault(path)?.Copies ?? []

@@ -91,6 +91,17 @@ public sealed class SharedDataTests
         Assert.True(SharedData.IsExclusive(_shop.State, Name));
     }
 
+    [Fact]
+    public void A_directory_of_one_node_keeps_its_own_backups_beside_a_shared_one_of_that_name()
+    {
+        Cluster.AddNode("b");
+        _shop.Apply("shop", On("b", Service("web", KindsOfData.MountOf("shared"))));
+
+        _shop.Apply("blog", On("a", Service("db", KindsOfData.MountOf("path"))));
+
+        Assert.Equal(["/srv/data", "/srv/data@a"], _shop.Schedules);
+    }
+
     private static Operation Hold(HoldVolume hold) => new Operation
     {
         HoldVolume = new HoldVolume(hold) { Name = Name, Reason = "is being copied", IsShared = true },
