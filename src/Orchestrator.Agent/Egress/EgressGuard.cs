@@ -19,10 +19,11 @@ internal sealed class EgressGuard : IDisposable
     private readonly EgressTable _table;
     private volatile IReadOnlyList<NetworkPlan> _plans = [];
 
-    public EgressGuard(NetnsThread host, TimeProvider time)
+    /// <param name="metadata">Stands for the addresses of <see cref="MetadataServices"/> in tests.</param>
+    public EgressGuard(NetnsThread host, TimeProvider time, IReadOnlyList<AddressBlock>? metadata = null)
     {
         (_host, Refusals) = (host, new RefusalCounts(time));
-        _table = new EgressTable(Refusals, time);
+        _table = new EgressTable(Refusals, time, metadata ?? MetadataServices.All);
     }
 
     public RefusalCounts Refusals { get; }

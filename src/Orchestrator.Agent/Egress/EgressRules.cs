@@ -25,6 +25,12 @@ internal static class EgressRules
 
     private static readonly (string Ip, string Type)[] s_versions = [("ip", "ipv4_addr"), ("ip6", "ipv6_addr")];
 
+    /// <summary>Closes the metadata services to containers without a list. The lists have decided about the others.
+    /// Some clouds have their name and time servers at the same address, which stay open.</summary>
+    public static string Close(IEnumerable<AddressBlock> metadata) => Rules(BaseChain, metadata.GroupBy(VersionOf)
+        .Select(alike => $"{alike.Key} daddr {{ {string.Join(", ", alike)} }} iifname \"orc*\" "
+            + $"tcp dport != {EgressEntry.DnsPort} reject with tcp reset"));
+
     public static string NameOf(string kind, string id) =>
         $"{kind}_{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..20]}";
 

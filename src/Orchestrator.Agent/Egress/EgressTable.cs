@@ -9,7 +9,8 @@ namespace Orchestrator.Agent.Egress;
 
 /// <summary>Keeps the kernel's rules equal to the lists of this node's replicas. Only the thread in the machine's
 /// network namespace may use this class.</summary>
-internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : IDisposable
+internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time, IReadOnlyList<AddressBlock> metadata)
+    : IDisposable
 {
     private readonly Dictionary<string, LimitedReplica> _replicas = [];
     private Dictionary<string, string> _networks = [];
@@ -17,7 +18,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     private HashSet<AddressBlock> _inner = [];
     private NetlinkSocket? _socket;
 
-    // The handle of the table that this object has written: 0 for no table, and null if the content is unknown.
+    // The handle of the table that this object has written, or null if the content is unknown.
     private ulong? _handle;
 
     private NetlinkSocket Socket => _socket ??= NftablesTransaction.OpenSocket();
@@ -27,8 +28,8 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     /// <summary>Removes the rules of all replicas, which then reach nothing.</summary>
     public static void RemoveAll()
     {
-        using var table = new EgressTable(new RefusalCounts(TimeProvider.System), TimeProvider.System);
-        table.Replace();
+        using var table = new EgressTable(new RefusalCounts(TimeProvider.System), TimeProvider.System, []);
+        Run([.. table.ListRemovals()]);
     }
 
     /// <summary>Takes over a replica of an earlier agent. The kernel changes only at the next plan.</summary>
@@ -47,7 +48,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
         foreach (var name in replica.Links)
             LinkBlock.Ensure(route.FindLink(name) ?? throw new IOException($"the interface {name} is missing"));
         ForgetConnections(replica);
-        var canChange = _replicas.Count > 0 && !_replicas.ContainsKey(replica.Id) && IsIntact();
+        var canChange = !_replicas.ContainsKey(replica.Id) && IsIntact();
         _replicas[replica.Id] = replica;
         try
         {
@@ -68,7 +69,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
         if (!_replicas.Remove(replica.Id) || _plans.Count == 0)
             return;
         Count(replica);
-        if (_replicas.Count == 0 || !TryChange(EgressRules.Remove(replica)))
+        if (!TryChange(EgressRules.Remove(replica)))
             Replace();
     }
 
@@ -197,13 +198,11 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     ];
 
     // A firewall may also load an old copy of the table, which then has another handle.
-    private bool IsIntact()
-    {
-        if (_replicas.Count == 0)
-            return _handle == 0;
-        return _handle == FindHandle() && Reader.HasRules(EgressRules.Table, EgressRules.BaseChain)
-            && FindGates().SetEquals(_replicas.Values.Select(replica => EgressRules.GatePrefix + replica.Key));
-    }
+    private bool IsIntact() => _handle == FindHandle() && Reader.HasRules(EgressRules.Table, EgressRules.BaseChain)
+        && FindGates().SetEquals(_replicas.Values.Select(replica => EgressRules.GatePrefix + replica.Key));
+
+    private IEnumerable<string> ListRemovals() => FindGates().Select(gate => EgressRules.RemoveTable("netdev", gate))
+        .Concat(FindHandle() == 0 ? [] : [EgressRules.RemoveTable("inet", EgressRules.Table)]);
 
     private Dictionary<string, string> WantedNetworks() => _replicas.Values.SelectMany(replica => replica.NetworkIds)
         .Distinct().ToDictionary(id => id, id => EgressRules.PutNetwork(id, _plans));
@@ -231,11 +230,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     {
         (_handle, _networks) = (null, WantedNetworks());
         Count();
-        var commands = FindGates().Select(gate => EgressRules.RemoveTable("netdev", gate)).ToList();
-        if (FindHandle() != 0)
-            commands.Add(EgressRules.RemoveTable("inet", EgressRules.Table));
-        if (_replicas.Count > 0)
-            commands.AddRange([EgressRules.Base, .. _networks.Values]);
+        string[] commands = [.. ListRemovals(), EgressRules.Base, EgressRules.Close(metadata), .. _networks.Values];
         using var route = new RouteSocket();
         bool Exists(string link) => route.FindLink(link) is not null;
         var chains = _replicas.Values.Select(r => EgressRules.Add(r, r.Links.Where(Exists), _inner, time.NowMs()));

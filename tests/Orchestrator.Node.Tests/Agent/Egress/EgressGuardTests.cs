@@ -3,6 +3,7 @@ using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
 using Orchestrator.Tests.Agent.Endpoints;
 using Orchestrator.Tests.Engine.Networks;
 using Xunit;
@@ -125,9 +126,9 @@ public sealed class EgressGuardTests : EgressLab
     public async Task The_rules_end_with_their_replica_and_leave_its_sidecars_cut_off()
     {
         await StartAsync(null);
-        Assert.DoesNotContain("egress", A.Run("nft", "list tables"), StringComparison.Ordinal);
-        var first = await StartAsync([$"{Far.Address}"]);
         string Rules() => A.Run("nft", "--handle", $"list table inet {EgressRules.Table}");
+        var empty = Rules();
+        var first = await StartAsync([$"{Far.Address}"]);
         var before = Rules();
         var second = await StartAsync([$"{Far.Address}"]);
 
@@ -137,7 +138,33 @@ public sealed class EgressGuardTests : EgressLab
         Assert.Equal(("far", Dropped), (Call(first, Far.Address), Client.Udp(second.NetnsPath, Far.Address, 80)));
 
         await Guard.ReleaseAsync(first.ContainerId);
+        Assert.Equal(empty, Rules());
+        await A.Thread.RunAsync(EgressTable.RemoveAll);
         Assert.DoesNotContain("egress", A.Run("nft", "list tables"), StringComparison.Ordinal);
+    }
+
+    // No packet goes to a real metadata address. The test reads those rules, and then puts a host in their place.
+    [Fact]
+    public async Task Only_an_entry_of_a_list_opens_the_metadata_service()
+    {
+        var rules = A.Run("nft", $"list chain inet {EgressRules.Table} {EgressRules.BaseChain}");
+        Assert.Matches(@"169\.254\.169\.254.* reject with tcp reset", rules);
+        Assert.Matches("fd00:ec2::254.* reject with tcp reset", rules);
+        Assert.All(MetadataServices.All, address => Assert.True(PrivateNetworks.Contain(address)));
+        Metadata = [.. new[] { Far.Address, Ipv6Of(Far) }.Select(each => AddressBlock.Of(each.GetAddressBytes()))];
+        await StopAgentAsync();
+        await StartAgentAsync();
+
+        var (plain, listed) = (await StartAsync(null), await StartAsync([$"{Far.Address}:80"]));
+        await Wait.UntilAsync(() => Call(plain, Ipv6Of(Other)) == "other");
+
+        Assert.Equal((Refused, Refused), (Call(plain, Far.Address), Call(plain, Ipv6Of(Far))));
+        Assert.Equal(("far", Refused), (Call(listed, Far.Address), Call(listed, Far.Address, 81)));
+        Assert.StartsWith("far", Client.Udp(plain.NetnsPath, Far.Address, 80), StringComparison.Ordinal);
+        Assert.StartsWith("far", Client.Tcp(A.NetnsPath, Far.Address, 80), StringComparison.Ordinal);
+        A.Run("nft", $"delete table inet {EgressRules.Table}");
+        await Guard.MendAsync();
+        Assert.Equal(Refused, Call(plain, Far.Address));
     }
 
     [Fact]

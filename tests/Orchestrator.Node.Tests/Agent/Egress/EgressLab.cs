@@ -6,6 +6,7 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
 using Orchestrator.Tests.Engine.Networks;
 using Xunit;
 
@@ -32,6 +33,9 @@ public abstract class EgressLab() : HostPair(s_dual, s_back)
     private protected EgressGuard Guard { get; private set; } = null!;
 
     private protected ManualTime Time { get; } = new ManualTime();
+
+    /// <summary>Hosts of the lab that the next agent takes for metadata services. Null means the real ones.</summary>
+    private protected IReadOnlyList<AddressBlock>? Metadata { get; set; }
 
     private protected NetworkPlan Plan => new NetworkPlan(16, A.Address, [s_dual, s_back], [B.AsPeer(17)]);
 
@@ -113,7 +117,7 @@ public abstract class EgressLab() : HostPair(s_dual, s_back)
 
     private protected async Task StartAgentAsync()
     {
-        Guard = new EgressGuard(A.Thread, Time);
+        Guard = new EgressGuard(A.Thread, Time, Metadata);
         _dns = new DnsServer(A.Networks, A.Thread, NullLogger<DnsServer>.Instance, "/dev/null");
         foreach (var (replica, attachment) in _started)
         {
