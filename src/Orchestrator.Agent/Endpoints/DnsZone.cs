@@ -108,7 +108,7 @@ public sealed class DnsZone
     }
 
     // On a shared network, services of several stacks may have the same name. A client in one of these stacks gets the
-    // service of its own stack.
+    // service of its own stack. Any other client gets no address, because a guess would send it to a stranger.
     private List<Answer> Find(string name, IEnumerable<string> networks, string stack)
     {
         List<Answer> found = [.. networks.SelectMany(network => FindOn(network, name, stack))];
@@ -116,7 +116,11 @@ public sealed class DnsZone
         found.RemoveAll(a => a.Endpoint.Stack != stack && IsSlotOfOwnService(name, a, networks, stack));
         if (found.Exists(a => !a.IsSecondary))
             found.RemoveAll(a => a.IsSecondary);
-        return found.FindAll(a => a.Endpoint.Stack == stack) is { Count: > 0 } own ? own : found;
+        if (found.FindAll(a => a.Endpoint.Stack == stack) is { Count: > 0 } own)
+            return own;
+        return found.Select(a => a.Endpoint.Stack).Where(name => name.Length > 0).Distinct().Count() > 1
+            ? found.ConvertAll(a => a with { Addresses = [], IsVirtual = false, Network = new EndpointNetwork() })
+            : found;
     }
 
     // While the client's own db.1 restarts, that name must not lead to the database of another stack.

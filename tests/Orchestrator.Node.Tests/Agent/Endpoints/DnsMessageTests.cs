@@ -110,7 +110,7 @@ public sealed class DnsMessageTests
         Assert.Equal(["10.160.0.5"], zone.Find("web", ["proxy"], out _, "shop")!.Select(a => a.ToString()));
         Assert.Equal(["10.160.0.6"], zone.Find("web", ["proxy"], out _, "blog")!.Select(a => a.ToString()));
         Assert.Equal(["10.160.0.6"], zone.Find("web.blog", ["proxy"], out _, "shop")!.Select(a => a.ToString()));
-        Assert.Equal(2, zone.Find("web", ["proxy"], out _, "other")!.Count);
+        Assert.Empty(zone.Find("web", ["proxy"], out _, "other")!);
 
         static ServiceEndpoint Web(string stack, string address) =>
             new() { ServiceId = $"{stack}/web", Stack = stack, Name = "web", Networks = { new EndpointNetwork { NetworkId = "proxy", VirtualIp = address } } };
