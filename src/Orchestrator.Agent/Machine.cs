@@ -34,6 +34,7 @@ internal static class Machine
             RunsHooks = true,
             FillsVariables = true,
             ReachesVolumes = true,
+            LimitsPorts = true,
             KnowsPreviews = true,
             ReadsGit = true,
             ReadsGitVariables = true,

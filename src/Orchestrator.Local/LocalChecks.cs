@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Orchestrator.Engine;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Local;
 
@@ -47,7 +48,7 @@ internal static class LocalChecks
         if (port.Target is < 1 or > 65535 || Math.Max(port.Published, port.PublishedLast) > 65535
             || port.Published < 0)
             throw LocalRefusal.Invalid(string.Create(CultureInfo.InvariantCulture, $"port {port.Published}:{port.Target}: expected numbers from 1 to 65535"));
-        if (port.HostIp.Length == 0)
+        if (Ports.AddressOf(port).Length == 0)
             return;
         var shown = $"port {port.Published}:{port.Target}: host address \"{port.HostIp}\"";
         if (!IPAddress.TryParse(port.HostIp, out var address) || port.HostIp.Contains('%', StringComparison.Ordinal))

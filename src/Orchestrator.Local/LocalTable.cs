@@ -293,14 +293,15 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
     {
         var port = new PortSpec(range) { PublishedLast = 0 };
         while (port.Published < range.PublishedLast && (own.Exists(other => Ports.Overlap(other, port))
-            || IsPublished(runner, port) || !await around.IsFreeAsync(port.Protocol, port.HostIp, port.Published)))
+            || IsPublished(runner, port)
+            || !await around.IsFreeAsync(port.Protocol, Ports.AddressOf(port), port.Published)))
             port.Published++;
         return port;
     }
 
     private bool IsPublished(LocalRunner runner, PortSpec port) =>
         around.DataPlane.ClusterPorts.UserOf(port.Protocol, port.Published) is not null
-        || around.DataPlane.IsPublished(port.Protocol, port.HostIp, port.Published, runner.Id);
+        || around.DataPlane.IsPublished(port.Protocol, Ports.AddressOf(port), port.Published, runner.Id);
 
     private async Task<PortSpec> DecidePortAsync(LocalRunner runner, PortSpec port)
     {
@@ -309,7 +310,7 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
             decided.Published = runner.Record.Ports.FirstOrDefault(p => p.Target == port.Target && p.Protocol == port.Protocol)?.Published ?? 0;
         bool IsTaken() => IsPublished(runner, decided);
         for (var attempt = 0; decided.Published == 0 || (port.Published == 0 && IsTaken()); attempt++)
-            decided.Published = attempt < 100 ? await around.FreePortAsync(port.Protocol, port.HostIp)
+            decided.Published = attempt < 100 ? await around.FreePortAsync(port.Protocol, Ports.AddressOf(port))
                 : throw LocalRefusal.Conflict(
                     $"no free port was found on this machine for the container's port {port.Target}");
         var shown = $"port {(port.HostIp.Length > 0 ? port.HostIp + ":" : "")}{Ports.Name(decided)}";
@@ -320,7 +321,7 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
             throw new LocalRefusal(
                 LocalRefusalKind.PortTaken,
                 $"{shown} is published already, by a container or a service; publish another port");
-        return await around.IsFreeAsync(port.Protocol, port.HostIp, decided.Published) ? decided
+        return await around.IsFreeAsync(port.Protocol, Ports.AddressOf(port), decided.Published) ? decided
             : throw LocalRefusal.Conflict(
                 $"{shown} cannot be published: a program of this machine uses it, or the address is not this machine's")
                 .Because(RefusalCause.PortInUse);

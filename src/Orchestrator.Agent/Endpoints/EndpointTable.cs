@@ -167,14 +167,27 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
         }
         var node = new NodeView(_byId, networks.OutwardAddresses);
         foreach (var id in services)
+        {
             Put($"service {id}", _services.TryGetValue(id, out var service) ? RulesOf(service, node) : Rules.None);
+            PutLimits($"service {id}", ip => PortLimits.Of(service, ip));
+        }
         // If a service has changed, compute the rules of its containers again, because the service lists the callers
         // that may reach them.
         containers.UnionWith(_containers.Where(c => services.Contains(c.Value.ServiceId)).Select(c => c.Key));
         foreach (var id in containers)
+        {
             Put($"container {id}", _containers.TryGetValue(id, out var container)
                 ? Balancing.OfContainer(container, _services.GetValueOrDefault(container.ServiceId)) : Rules.None);
+            PutLimits($"container {id}", ip => PortLimits.Of(container, ip));
+        }
         TakePorts(change.ClusterPorts);
+    }
+
+    // The clients of the two families differ, so the rules for IPv6 are no translation of those for IPv4.
+    private void PutLimits(string owner, Func<IpVersion, Rules> limits)
+    {
+        _ipv4.Rules.Put($"limits of {owner}", limits(IpVersion.Four));
+        _ipv6.Rules.Put($"limits of {owner}", limits(IpVersion.Six));
     }
 
     private void TakePorts(ClusterPorts? clusterPorts)

@@ -1,6 +1,9 @@
 using System.Net;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Endpoints;
 
@@ -13,7 +16,19 @@ namespace Orchestrator.Agent.Endpoints;
 /// <param name="ContainerAddress">The container's address in its first network that is not internal, because its
 /// answers leave through the gateway of that network.</param>
 /// <param name="Target">The port in the container.</param>
-public sealed record HostPort(Protocol Protocol, int Published, IPAddress? HostAddress, IPAddress ContainerAddress, int Target);
+public sealed record HostPort(
+    Protocol Protocol, int Published, IPAddress? HostAddress, IPAddress ContainerAddress, int Target)
+{
+    /// <summary>The networks whose clients may use the port. Null means that everybody may.</summary>
+    public IReadOnlyList<AddressBlock>? Clients { get; init; }
+
+    public static HostPort Of(PortSpec port, IPAddress container) => new HostPort(
+        port.Protocol, port.Published, Ports.AddressOf(port) is { Length: > 0 } one ? IPAddress.Parse(one) : null,
+        container, port.Target)
+    {
+        Clients = PortGuards.ClientsOf(port),
+    };
+}
 
 /// <summary>The ports and addresses by which others reach a container of this machine.</summary>
 /// <param name="Ports">The ports that are published on this machine only.</param>

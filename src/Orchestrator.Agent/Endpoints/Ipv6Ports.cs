@@ -6,13 +6,14 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Model.Egress;
 
 namespace Orchestrator.Agent.Endpoints;
 
 /// <summary>Forwards connections from this machine's IPv6 addresses to published TCP ports of IPv4 services, because
 /// the kernel does not translate between the two. The agent connects to the same port on loopback, where the usual
-/// rules apply. These connections break when the agent ends, and the container sees this machine as the
-/// client.</summary>
+/// rules apply. These connections break when the agent ends, and the container sees an address of
+/// <see cref="RelayedClients"/>.</summary>
 /// <param name="isContainer">Tells whether an address belongs to a container of the cluster.</param>
 /// <param name="host">Opens sockets in the machine's network namespace. Tests use another namespace instead.</param>
 /// <param name="logger">Receives failures.</param>
@@ -41,6 +42,9 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
 
     /// <summary>The ports that are published at one IPv6 address. The next <see cref="SetAsync"/> opens them.</summary>
     public IReadOnlySet<IPEndPoint> Bound { get; set; } = new HashSet<IPEndPoint>();
+
+    /// <summary>The allowed networks of the ports that are not open to everybody.</summary>
+    public IReadOnlyDictionary<int, AddressBlock[]> Clients { get; set; } = new Dictionary<int, AddressBlock[]>();
 
     /// <summary>Returns the address at which the kernel's rules for IPv4 must publish a port of this address.</summary>
     public static IPAddress? ToIpv4(IPAddress? address) =>
@@ -138,17 +142,22 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
         }
     }
 
+    // A client with the called address is this machine itself.
+    private bool IsAllowed(IPAddress client, IPEndPoint asked) =>
+        !(_guarded.Contains(asked.Port) && isContainer(client))
+        && (client.Equals(asked.Address) || !Clients.TryGetValue(asked.Port, out var allowed)
+            || allowed.Any(block => block.Contains(AddressBlock.Of(client.GetAddressBytes()))));
+
     private async Task PassOnAsync(Socket client)
     {
         Socket? server = null;
         try
         {
             var asked = FindAsked(client);
-            var port = asked.Port;
+            var (port, from) = (asked.Port, ((IPEndPoint)client.RemoteEndPoint!).Address);
             // Check the port. A client may have connected to the agent's own port directly, although only the kernel
             // should redirect connections to it.
-            if (!(_ports.Contains(port) || Bound.Contains(asked))
-                || (_guarded.Contains(port) && isContainer(((IPEndPoint)client.RemoteEndPoint!).Address)))
+            if (!(_ports.Contains(port) || Bound.Contains(asked)) || !IsAllowed(from, asked))
                 throw new SocketException((int)SocketError.ConnectionRefused);
             server = await host.RunAsync(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
             (client.NoDelay, server.NoDelay) = (true, true);
@@ -156,6 +165,7 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
             // notice this by keep-alive packets, and then close the connection.
             client.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             client.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SilentSeconds);
+            server.Bind(new IPEndPoint(RelayedClients.SourceOf(from), 0));
             await server.ConnectAsync(s_published, port, _closing.Token);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)

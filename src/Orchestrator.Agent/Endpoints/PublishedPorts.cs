@@ -1,6 +1,7 @@
 using System.Net;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 
@@ -11,9 +12,10 @@ namespace Orchestrator.Agent.Endpoints;
 /// <param name="Port">The published port with its protocol and address.</param>
 /// <param name="IsGuarded">If true, containers must not use the port over IPv6. The service allows only some callers
 /// (`x-orc-allow`). But the agent forwards IPv6 connections, so the service would see the agent as the caller.</param>
-internal sealed record PublishedPort(string Owner, PortSpec Port, bool IsGuarded)
+/// <param name="Clients">The networks whose clients may use the port. Null means that everybody may.</param>
+internal sealed record PublishedPort(string Owner, PortSpec Port, bool IsGuarded, IReadOnlyList<AddressBlock>? Clients)
 {
-    public bool IsOnAll => Port.HostIp is "" or "0.0.0.0" or "::";
+    public bool IsOnAll => Ports.AddressOf(Port).Length == 0;
 }
 
 /// <summary>Tracks the ports that are published on this machine, and the programs that already listen on some of them.
@@ -40,6 +42,10 @@ internal sealed class PublishedPorts(EndpointTable table, Ipv6Ports ipv6, Func<I
         (_cluster, _published) = (cluster, published);
         UpdateTroubles();
         var open = published.Where(p => p is { IsOnAll: true, Port.Protocol: Protocol.Tcp } && _cluster.UserOf(Protocol.Tcp, p.Port.Published) is null).ToList();
+        // A port without IPv6 clients must be closed there, so that a client with both families tries the other one.
+        open.RemoveAll(p => p.Clients?.Any(block => block.IsIpv6) == false);
+        ipv6.Clients = open.GroupBy(p => p.Port.Published, p => p.Clients).Where(lists => !lists.Contains(null))
+            .ToDictionary(lists => lists.Key, lists => lists.SelectMany(list => list!).ToArray());
         ipv6.Bound = published.Where(p => !p.IsOnAll && p.Port.HostIp.Contains(':', StringComparison.Ordinal))
             .Select(p => new IPEndPoint(IPAddress.Parse(p.Port.HostIp), p.Port.Published)).ToHashSet();
         return ipv6.SetAsync(open.Select(p => p.Port.Published).ToHashSet(), open.Where(p => p.IsGuarded).Select(p => p.Port.Published).ToHashSet(), table.Programs);

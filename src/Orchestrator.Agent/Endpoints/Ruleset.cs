@@ -61,6 +61,7 @@ public sealed class Ruleset(bool ipv6 = false)
         new("nodes", [ElementPart.Address]),
         new(MachinePorts.Set, [ElementPart.Protocol, ElementPart.Port]),
         new(MachinePorts.AddressSet, [ElementPart.Address, ElementPart.Protocol, ElementPart.Port]),
+        .. PortLimits.Sets,
         .. SmallNetworks.Sets,
         .. WakeRules.Sets,
     ];
@@ -214,12 +215,7 @@ public sealed class Ruleset(bool ipv6 = false)
                 reject
               }
             {{WakeRules.Chains(version)}}
-              chain refuse_port {
-            {{OfMachine(ip)}}
-                iifname "orcv*" meta l4proto . th dport @guarded_ports goto refuse
-                {{ip}} daddr . meta l4proto . th dport @refused_address_ports goto {{AccessPath.AddressPort.Unserved}}
-                meta l4proto . th dport @refused_ports goto {{AccessPath.Port.Unserved}}
-              }
+            {{RefusingPorts(version)}}
               chain refusing {
                 {{version.PassBy}}
                 {{ip}} daddr @refused_ips goto {{AccessPath.VirtualIp.Unserved}}
@@ -248,6 +244,7 @@ public sealed class Ruleset(bool ipv6 = false)
             {{SmallNetworks.ForEach(version, $"  chain answeringSIZE {{\n{Answering(ip, "MASK", "SIZE")}  }}\n")}}
               chain answering {
                 meta l4proto udp add @udp_reached { {{ip}} daddr }
+                {{RelayedClients.Rules(version)}}
             {{SmallNetworks.ForEach(version, $"    {ip} daddr & MASK . {ip} daddr & MASK @withinSIZE goto answeringSIZE\n")}}
             {{Answering(ip, mask, "")}}
               }
@@ -272,6 +269,17 @@ public sealed class Ruleset(bool ipv6 = false)
 
             """;
     }
+
+    private static string RefusingPorts(IpVersion ip) => $$"""
+        {{PortLimits.Chain(ip)}}
+          chain refuse_port {
+        {{OfMachine(ip.Name)}}
+            {{PortLimits.Jump}}
+            iifname "orcv*" meta l4proto . th dport @guarded_ports goto refuse
+            {{ip.Name}} daddr . meta l4proto . th dport @refused_address_ports goto {{AccessPath.AddressPort.Unserved}}
+            meta l4proto . th dport @refused_ports goto {{AccessPath.Port.Unserved}}
+          }
+        """;
 
     private static string OfMachine(string ip) => $"""
             {ip} daddr . meta l4proto . th dport @{MachinePorts.AddressSet} return

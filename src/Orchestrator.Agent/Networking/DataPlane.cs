@@ -213,9 +213,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// <summary>Publishes the ports and names of a container that a user started on this node.</summary>
     public Task PublishLocalAsync(Attachment attachment, LocalRecord container)
     {
-        var ports = container.Ports.Select(p => new HostPort(
-            p.Protocol, p.Published, p.HostIp is "" or "0.0.0.0" ? null : IPAddress.Parse(p.HostIp),
-            attachment.Outward!, p.Target)).ToList();
+        var ports = container.Ports.Select(port => HostPort.Of(port, attachment.Outward!)).ToList();
         _containers.Put(attachment.ContainerId, new PublishedContainer(ports, new Dictionary<string, IPAddress>()));
         _guests.Put(attachment, container);
         foreach (var address in attachment.Addresses.Values)

@@ -78,7 +78,7 @@ internal sealed class EndpointPublisher(
         var balanced = assigned.Endpoints.SelectMany(e => e.Ports).Where(p => p.Mode == PortMode.Ingress);
         if (balanced.Any(p => p.Published == port && p.Protocol == protocol))
             return true;
-        var address = Ipv6Ports.ToIpv4(hostIp is "" or "0.0.0.0" ? null : IPAddress.Parse(hostIp));
+        var address = Ipv6Ports.ToIpv4(hostIp.Length == 0 ? null : IPAddress.Parse(hostIp));
         return containers.All.Where(c => c.Key != except).SelectMany(c => c.Value.Ports)
             .Where(p => p.Protocol == protocol && p.Published == port)
             .Any(p => address is null || p.HostAddress is null || address.Equals(Ipv6Ports.ToIpv4(p.HostAddress)));
@@ -134,12 +134,12 @@ internal sealed class EndpointPublisher(
         .. from endpoint in assigned.Endpoints
             from port in endpoint.Ports
             where port is { Mode: PortMode.Ingress, Published: > 0 }
-            select new PublishedPort(endpoint.ServiceId, port, endpoint.Guarded),
+            select new PublishedPort(endpoint.ServiceId, port, endpoint.Guarded, PortGuards.ClientsOf(port)),
         .. from container in containers.All
             from port in container.Value.Ports
             let owner = guests.Find(container.Key) is { } guest ? $"container {guest.Name}" : container.Value.ServiceId
             select new PublishedPort(
                 owner, new() { Protocol = port.Protocol, Published = port.Published, HostIp = $"{port.HostAddress}" },
-                container.Value.IsGuarded),
+                container.Value.IsGuarded, port.Clients),
     ];
 }

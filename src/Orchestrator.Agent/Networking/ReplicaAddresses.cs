@@ -29,7 +29,5 @@ internal static class ReplicaAddresses
         address is null ? [] :
         from port in replica.Spec.Ports
         where port.Mode == PortMode.Host && port.Published > 0
-        select new HostPort(
-            port.Protocol, port.Published, port.HostIp.Length > 0 ? IPAddress.Parse(port.HostIp) : null, address,
-            port.Target);
+        select HostPort.Of(port, address);
 }

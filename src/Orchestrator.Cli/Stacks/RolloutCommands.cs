@@ -34,7 +34,7 @@ internal static class RolloutCommands
     };
 
     public static Option<bool> OpenRoutes() =>
-        Flag.Switch("--open-routes", "also take back the protections that routes have got since");
+        Flag.Switch("--open-routes", "also take back the protections that routes and ports have got since");
 
     private static Argument<string> Service() => new("SERVICE") { Description = ServiceCommands.Names };
 

@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using static Orchestrator.Compose.Exporting.Nodes;
 
@@ -32,8 +33,8 @@ internal static class PortWriter
         var published =
             If(port.Published > 0, Range(port.Published, Math.Max(port.PublishedLast, port.Published + count - 1)));
         var protocol = If(port.Protocol != Protocol.Tcp, Ports.Name(port.Protocol));
-        if (port is { Mode: PortMode.Ingress, Name: "" })
-            return Text(If(port.HostIp.Length > 0, $"{port.HostIp}:")
+        if (port is { Mode: PortMode.Ingress, Name: "", Allow.Count: 0 })
+            return Text(If(port.HostIp.Length > 0, port.HostIp == Ports.AllIpv6 ? "[::]:" : $"{port.HostIp}:")
                 + If((port.HostIp + published).Length > 0, $"{published}:")
                 + target + If(protocol.Length > 0, $"/{protocol}"));
         return new Section
@@ -44,6 +45,7 @@ internal static class PortWriter
             { "host_ip", port.HostIp },
             { "protocol", protocol },
             { "mode", If(port.Mode == PortMode.Host, "host") },
+            { PortGuards.Key, Several(port.Allow) },
         }.Node;
     }
 

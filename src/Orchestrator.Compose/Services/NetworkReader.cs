@@ -12,6 +12,8 @@ internal static class NetworkReader
     /// <summary>Networks that Docker has on each machine. Compose files use them as external networks.</summary>
     public static readonly string[] MachineNetworks = ["host", "none", "bridge"];
 
+    private const string PortAddressKey = "com.docker.network.bridge.host_binding_ipv4";
+
     private static readonly Keys<NetworkSpec> s_keys = new("a network")
     {
         { "name", (f, n) => n.Id = ReadName(f) },
@@ -50,6 +52,8 @@ internal static class NetworkReader
         s_keys.Read(field, network);
         foreach (var driver in field.Entries().Where(e => e is { Key: "driver", IsNull: false } && !network.External))
             driver.OneOf("overlay", "bridge");
+        if (!network.External)
+            ReadPortAddress(field, draft);
         if (network is { External: false, Ipv6: false, Ipv6Subnet.Length: > 0 })
             field.Refuse($"has the IPv6 subnet {network.Ipv6Subnet}, but IPv6 is off; add `enable_ipv6: true`");
         if (network.External)
@@ -99,6 +103,8 @@ internal static class NetworkReader
         {
             if (key == "encrypted")
                 ReadEncrypted(item, value, network);
+            else if (key == PortAddressKey)
+                continue;
             else if (key == "com.docker.network.driver.mtu")
                 item.Warn("has no effect: the MTU is chosen by the network interfaces of the nodes");
             else if (key.StartsWith("com.docker.network.", StringComparison.Ordinal))
@@ -106,6 +112,15 @@ internal static class NetworkReader
             else
                 item.RefuseKey($"the option \"{key}\" is not supported: leave it out");
         }
+    }
+
+    // As in Docker, 0.0.0.0 means both families here, and :: means IPv6 alone.
+    private static void ReadPortAddress(Field network, StackDraft draft)
+    {
+        var options = network.Entries().Where(entry => entry.Key == "driver_opts").SelectMany(KeyValues.Read);
+        foreach (var (_, value, item) in options.Where(option => option.Key == PortAddressKey))
+            if (PortReader.ReadHostIp(item, value ?? "") is not Ports.AllIpv4 and var address)
+                draft.PortAddresses[network.Key] = address;
     }
 
     // Reads the driver option `encrypted`. In Docker Swarm, this key turns encryption on, whatever its value is. Here

@@ -4,6 +4,9 @@ using System.Net.Sockets;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 
@@ -23,6 +26,7 @@ internal static class PortReader
         { "target", (f, p) => p.Target = ReadRange(f, f.Written("a port from 1 to 65535")) },
         { "published", (f, p) => p.Published = f.Node is YamlScalar { Value: "0" } ? s_free : ReadRange(f, f.Written("a port from 1 to 65535")) },
         { "host_ip", (f, p) => p.HostIp = ReadHostIp(f, f.Text("an IPv4 address")) },
+        { PortGuards.Key, ReadAllowed },
         { "protocol", (f, p) => p.Protocol = ReadProtocol(f, f.Text("tcp, udp or sctp") ?? "tcp") },
         { "name", (f, p) => p.Name = ReadName(f) },
         { "app_protocol", (f, _) => f.Warn("has no effect; for routes by host and path, use `x-orc-http`") },
@@ -102,13 +106,17 @@ internal static class PortReader
             item.Refuse("has no `target`; add `target:` with the port in the container");
             return;
         }
-        if (publication.Published is { } published && published.Length != target.Length && target.Length > 1
-            && published != s_free)
+        if (publication is { Published: null, Allow.Count: > 0 })
+            item.Refuse($"has `{PortGuards.Key}`, but is not published; add `published:` with the port on the nodes");
+        else if (publication.Published is { } published && published.Length != target.Length
+            && target.Length > 1 && published != s_free)
             item.Refuse(
                 $"publishes {published.Length} ports, but lists {target.Length} ports in the container; write two "
                 + "ranges of the same length");
         else if (service.Spec.Ports.Count + target.Length > MaxPortsOfService)
             item.Refuse($"the service has more than {MaxPortsOfService} ports, which is the limit; publish fewer");
+        else if ((long)target.Length * publication.Allow.Count > PortGuards.MaxEntries)
+            item.Refuse($"has more than {PortGuards.MaxEntries} pairs of a port and a client; use subnets");
         else
             Expand(item, publication, target, service);
     }
@@ -122,6 +130,7 @@ internal static class PortReader
         // If the range of published ports is longer than that of the container, the cluster chooses free ports from the
         // range.
         var isOpen = publication.Published is { } wide && wide.Length > target.Length;
+        var added = new List<PortSpec>();
         for (var i = 0; i < target.Length; i++)
         {
             var port = new PortSpec
@@ -133,10 +142,39 @@ internal static class PortReader
                 Mode = publication.Mode,
                 HostIp = publication.HostIp,
                 Name = publication.Name,
+                Allow = { publication.Allow },
             };
+            if (service.Stack.PublishedPorts.TryJoinFamilies(port, service.Spec.Name))
+                continue;
             service.Stack.PublishedPorts.Add(port, service.Spec.Name, item);
             service.Spec.Ports.Add(port);
+            added.Add(port);
         }
+        service.Stack.Afterwards(() => ApplyNetworks(item, publication.HostIp, added, service));
+    }
+
+    private static void ApplyNetworks(Field item, string written, List<PortSpec> ports, ServiceDraft service)
+    {
+        var names = service.Spec.Networks.Select(attachment => attachment.Network).ToList();
+        var address = names.Select(service.Stack.PortAddresses.GetValueOrDefault).OfType<string>().FirstOrDefault("");
+        foreach (var port in ports.Where(port => written.Length == 0 && port.Published > 0))
+            port.HostIp = address;
+        item.RefuseIf(
+            ports.Exists(port => port is { HostIp: Ports.AllIpv6, Protocol: not Protocol.Tcp })
+            && !service.Stack.Spec.Networks.Any(each => names.Contains(each.Name) && (each.Ipv6 || each.External)),
+            "is published only over IPv6, where UDP and SCTP need a network with `enable_ipv6: true`; add that");
+    }
+
+    private static void ReadAllowed(Field field, Publication publication)
+    {
+        const string expected = "an address or a subnet, such as 10.0.0.0/8";
+        var items = field.OneOrMany().ToList();
+        field.RefuseIf(items.Count == 0, "allows nobody; list the clients, or publish the port at 127.0.0.1");
+        foreach (var item in items)
+            if (item.Text(expected) is { } text && AddressBlock.Parse(text) is not null)
+                publication.Allow.Add(text);
+            else
+                item.Expected(expected);
     }
 
     private static PortRange? ReadRange(Field field, string? text)
@@ -167,7 +205,7 @@ internal static class PortReader
         return name;
     }
 
-    private static string ReadHostIp(Field field, string? text)
+    public static string ReadHostIp(Field field, string? text)
     {
         if (text is null)
             return "";
@@ -175,7 +213,7 @@ internal static class PortReader
             field.Refuse($"got \"{text}\" as the address; expected an IPv4 address of the nodes, such as 127.0.0.1");
         else if (address.AddressFamily != AddressFamily.InterNetwork && !address.Equals(IPAddress.IPv6Any))
             field.Refuse($"got \"{text}\" as the address; ports are published on IPv4 addresses only");
-        return text is "0.0.0.0" or "::" ? "" : text;
+        return IPAddress.IPv6Any.Equals(address) ? Ports.AllIpv6 : text;
     }
 
     private readonly record struct PortRange(int First, int Length)
@@ -196,5 +234,7 @@ internal static class PortReader
         public string HostIp { get; set; } = "";
 
         public string Name { get; set; } = "";
+
+        public List<string> Allow { get; } = [];
     }
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 
@@ -20,12 +21,25 @@ internal sealed class PublishedPorts
         others.Add((port, service, field));
     }
 
+    /// <summary>Opens a known port to both address families, if this one differs from it only by the family.</summary>
+    public bool TryJoinFamilies(PortSpec port, string service)
+    {
+        if (port.HostIp is not (Ports.AllIpv4 or Ports.AllIpv6))
+            return false;
+        var twin = new PortSpec(port) { HostIp = port.HostIp == Ports.AllIpv4 ? Ports.AllIpv6 : Ports.AllIpv4 };
+        var known = _taken.GetValueOrDefault((port.Published, port.Protocol))
+            ?.Find(other => other.Service == service && other.Port.Equals(twin)).Port;
+        known?.HostIp = "";
+        return known is not null;
+    }
+
     /// <summary>Reports ports that are published twice.</summary>
     public void Check()
     {
         foreach (var users in _taken.Values)
             for (var i = 1; i < users.Count; i++)
-                if (users.Take(i).FirstOrDefault(o => Clash(o.Port, users[i].Port, o.Service == users[i].Service)) is { Port: { } port } other)
+                if (users.Take(i).FirstOrDefault(o => Ports.Clash(o.Port, users[i].Port, o.Service == users[i].Service))
+                    is { Port: { } port } other)
                     users[i].Field.Refuse($"port {port.Published}/{port.Protocol.ToString().ToLowerInvariant()} is already published by service \"{other.Service}\" at {other.Field.Node.At.Origin?.File}:{other.Field.Node.At.Line}; publish another");
     }
 
@@ -42,10 +56,4 @@ internal sealed class PublishedPorts
     /// <summary>Returns the first service that publishes this TCP port, or null if there is none.</summary>
     public (string Service, Field Field)? Find(int port) =>
         _taken.GetValueOrDefault((port, Protocol.Tcp)) is [var first, ..] ? (first.Service, first.Field) : null;
-
-    // Returns whether two publications of the same port number conflict. Two services may publish the same port in host
-    // mode, because the scheduler places them on different nodes.
-    private static bool Clash(PortSpec a, PortSpec b, bool sameService) =>
-        (a.HostIp == b.HostIp || a.HostIp.Length == 0 || b.HostIp.Length == 0)
-        && (sameService || a.Mode == PortMode.Ingress || b.Mode == PortMode.Ingress);
 }

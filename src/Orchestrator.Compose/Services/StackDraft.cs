@@ -56,6 +56,9 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// </summary>
     public List<NetworkSpec> MachineNetworks { get; } = [];
 
+    /// <summary>For each network that has one, the address of the ports that have none of their own.</summary>
+    public Dictionary<string, string> PortAddresses { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The services whose file says how they are restarted.</summary>
     public HashSet<string> WithRestart { get; } = new(StringComparer.Ordinal);
 

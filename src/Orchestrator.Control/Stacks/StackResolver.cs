@@ -18,6 +18,7 @@ using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -171,6 +172,7 @@ internal sealed class StackResolver(
             spec.Services[i] = DefaultKeys.Clear(spec.Services[i].WithoutDemands());
             spec.Services[i].HasLease = false;
         }
+        RefuseAny(PortGuards.FitToRelease(spec, store.State));
         PrivateFiles.MoveBack(spec, offer);
         if (preview is null)
             CleaningJobs.Drop(spec);

@@ -47,7 +47,7 @@ internal static class PortRequest
 
     private static PortSpec Bind(PortSpec port, RequestJson binding)
     {
-        port.HostIp = binding["HostIp"].Text is "0.0.0.0" or "::" ? "" : binding["HostIp"].Text;
+        port.HostIp = binding["HostIp"].Text;
         var ends = binding["HostPort"].Text.Split('-', 2);
         (port.Published, port.PublishedLast) = ushort.TryParse("0" + ends[0], out var first)
             && ushort.TryParse("0" + ends[^1], out var last) && (first == last || (first > 0 && first < last))

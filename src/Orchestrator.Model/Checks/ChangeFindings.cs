@@ -58,6 +58,7 @@ public static class ChangeFindings
             .. new ValueChecks(stack, facts).Find(), .. new FileChecks(stack, records, facts).Find(),
             .. new ReturnChecks(stack, after).Find(), .. new ProjectChecks(stack, facts).Find(),
             .. new ReplicaChecks(stack, after).Find(), .. new EmptyMountChecks(stack, after).Find(),
+            .. OpenPortChecks.Of(stack),
             .. new UntiedChecks(stack, facts).Find(), .. ConstraintChecks.Of(stack), .. UnusedBackupChecks.Of(stack),
             .. PasswordChecks.Of(stack, after), .. new EmptyValueChecks(stack, facts).Find(),
         ];

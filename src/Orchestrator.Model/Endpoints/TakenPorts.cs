@@ -35,7 +35,8 @@ public static class TakenPorts
         Holder(port, programs) is { } holder ? Sentence(owner, port, "", holder.Program, holder.Address) : null;
 
     private static ProgramPort? Holder(PortSpec port, IEnumerable<ProgramPort> programs) => port.Published == 0 ? null : programs
-        .Where(p => p.Port == port.Published && p.Protocol == port.Protocol && (p.Address.Length == 0 || port.HostIp.Length == 0 || p.Address == port.HostIp))
+        .Where(p => p.Port == port.Published && p.Protocol == port.Protocol)
+        .Where(p => p.Address.Length == 0 || Ports.AddressOf(port).Length == 0 || p.Address == port.HostIp)
         .MinBy(p => p.Address.Length);
 
     private static string Sentence(string owner, PortSpec port, string on, string program, string address)

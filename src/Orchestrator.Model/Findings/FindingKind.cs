@@ -161,6 +161,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "lost-value", RiskKind.UnsetVariable,
         "A secret becomes empty. Or a value does, because the file with its variable is missing.");
 
+    public static readonly FindingKind OpenPort = Risk(
+        "open-port", RiskKind.OpenPort,
+        "A published port serves everybody with what a route protects by `allow`, `basic_auth` or `forward_auth`.");
+
     public static readonly FindingKind CipherText = Risk(
         "cipher-text", RiskKind.CipherText, "A value is text that SOPS has encrypted.");
 

@@ -2,6 +2,7 @@ using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Replicas;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -18,7 +19,7 @@ internal static class NodeChanges
             return Refuse.Invalid("node: id is empty");
         var node = draft.Node(put.Id)?.Clone();
         var isNew = node is null;
-        if (NodeNumbers.ObstacleTo(draft, put) is { } obstacle)
+        if ((NodeNumbers.ObstacleTo(draft, put) ?? PortGuards.RefuseAgent(draft, put)) is { } obstacle)
             return obstacle;
         if (node is null)
         {

@@ -49,8 +49,11 @@ public static class RouteGuards
         return kept;
     }
 
-    /// <summary>Returns a sentence for each route that has guards which it lacked in the earlier spec.</summary>
+    /// <summary>Returns sentences for the routes and ports with guards that they lacked in the earlier spec.</summary>
     public static IEnumerable<string> DescribeKept(ServiceSpec earlier, ServiceSpec kept) =>
+        DescribeRoutes(earlier, kept).Concat(PortGuards.DescribeKept(earlier, kept));
+
+    private static IEnumerable<string> DescribeRoutes(ServiceSpec earlier, ServiceSpec kept) =>
         from route in kept.Http
         let old = earlier.Http.FirstOrDefault(each => HttpRoutes.Name(each) == HttpRoutes.Name(route))
             ?? FindCovering(earlier.Http, route)

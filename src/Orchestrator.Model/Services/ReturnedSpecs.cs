@@ -13,7 +13,7 @@ internal static class ReturnedSpecs
     public static ServiceSpec Of(ServiceSpec now, ServiceSpec earlier, int level, bool opensRoutes = false)
     {
         var guarded = opensRoutes || level < FormatLevel.Sixth ? earlier
-            : RouteGuards.Keep(now.Http, now.Http, earlier, level);
+            : RouteGuards.Keep(now.Http, now.Http, PortGuards.Keep(now, earlier), level);
         return HttpRoutes.KeepCertificates(now, KeepReplicas(now, guarded, level));
     }
 

@@ -109,7 +109,8 @@ internal static class ServiceFields
     private static string Port(PortSpec port) =>
         Text($"{(port.HostIp.Length > 0 ? port.HostIp + ":" : "")}{port.Published}:{port.Target}/")
         + Ports.Name(port.Protocol)
-        + (port.Mode == PortMode.Host ? " (host)" : "") + (port.Name.Length > 0 ? $" ({port.Name})" : "");
+        + (port.Mode == PortMode.Host ? " (host)" : "") + (port.Name.Length > 0 ? $" ({port.Name})" : "")
+        + (port.Allow.Count > 0 ? $" for {string.Join(' ', port.Allow)}" : "");
 
     // Shows the first digits of the certificate's version, so that users see whether the certificate has changed.
     private static string Route(HttpRoute route) => Text($"{HttpRoutes.Name(route)} to {route.Port}")

@@ -78,7 +78,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
         var returning = spec.Services.SelectMany(service => service.Http).Select(HttpRoutes.Name);
         return RouteGuards.Keep(
             [.. Present.Services.SelectMany(service => service.Http)],
-            current?.Spec.Http.ExceptBy(returning, HttpRoutes.Name) ?? [], earlier);
+            current?.Spec.Http.ExceptBy(returning, HttpRoutes.Name) ?? [], PortGuards.Keep(current?.Spec, earlier));
     }
 
     // A number that no apply has set comes from scaling, which the rollback must not undo.

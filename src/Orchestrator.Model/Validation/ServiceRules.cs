@@ -6,6 +6,7 @@ using Orchestrator.Model.Routes;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
+using AddressBlock = Orchestrator.Model.Egress.AddressBlock;
 
 namespace Orchestrator.Model.Validation;
 
@@ -57,6 +58,11 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
             if (port.Published is < 0 or > 65535)
                 Error($"published port is {port.Published}; it must be 1 to 65535");
         }
+        if (service.Ports.Sum(port => port.Allow.Count) > PortGuards.MaxEntries)
+            Error($"the ports have more than {PortGuards.MaxEntries} entries of {PortGuards.Key}; use subnets");
+        foreach (var entry in service.Ports.SelectMany(port => port.Allow).Distinct())
+            if (AddressBlock.Parse(entry) is null)
+                Error($"{PortGuards.Key} of a port has '{entry}'; expected an address or a subnet, such as 10.0.0.0/8");
     }
 
     private void CheckNetworks()

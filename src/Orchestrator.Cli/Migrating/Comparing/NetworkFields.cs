@@ -25,7 +25,7 @@ internal sealed class NetworkFields(DockerStack origin, StackSpec stack, Service
     {
         foreach (var same in service.Ports.GroupBy(port => $"{port.Target}/{Ports.Name(port.Protocol)}"))
             fields.AddSet($"the port {same.Key}",
-                same.Where(port => port.Published > 0).Select(port => $"{port.HostIp}:{port.Published}"));
+                same.Where(port => port.Published > 0).Select(port => $"{Ports.AddressOf(port)}:{port.Published}"));
         foreach (var attachment in service.Networks)
         {
             var id = NetworkNames.IdOf(stack.Name, attachment);

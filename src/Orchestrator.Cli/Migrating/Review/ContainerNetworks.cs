@@ -31,12 +31,15 @@ internal sealed class ContainerNetworks(StackDraft draft, Workload workload, Req
     // Clients know the port that Docker has chosen, so it stays.
     private IEnumerable<string> FindPorts() => _container.Ports.Entries.SelectMany(WritePorts);
 
-    private static IEnumerable<string> WritePorts((string Name, RequestJson Value) port) =>
+    // Docker also shows 0.0.0.0 for a port that was given no address. Only a written one means a single family.
+    private IEnumerable<string> WritePorts((string Name, RequestJson Value) port) =>
         from binding in port.Value.Items
         let number = binding["HostPort"].Text is { Length: > 0 } chosen ? chosen : "0"
         let address = binding["HostIp"].Text switch
         {
-            "" or "0.0.0.0" or "::" => "",
+            "" => "",
+            "0.0.0.0" or "::" when !_container.Host["PortBindings"][port.Name].Items
+                .Any(written => written["HostIp"].Text == binding["HostIp"].Text) => "",
             var one => one.Contains(':') ? $"[{one}]:" : $"{one}:",
         }
         select $"{address}{number}:{port.Name.Replace("/tcp", "", StringComparison.Ordinal)}";

@@ -99,6 +99,26 @@ public sealed class Ipv6NetworkTests() : HostPair(s_dual, s_other, s_back)
         Assert.Equal("ConnectionRefused", Client.Tcp(_stranger.NetnsPath, AddressOf(A), 8080));
     }
 
+    [Theory]
+    [InlineData("0.0.0.0", "", false)]
+    [InlineData("", "10.0.0.0/8", false)]
+    [InlineData("", "2001:db8:1::/48", false)]
+    [InlineData("", "2001:db8::9", true)]
+    [InlineData("", "2001:db8::/61", true)]
+    [InlineData("::", "", true)]
+    public async Task A_port_answers_over_IPv6_only_as_its_file_says(string address, string allowed, bool answers)
+    {
+        var service = Service(_one);
+        service.Ports[0].HostIp = address;
+        if (allowed.Length > 0)
+            service.Ports[0].Allow.Add(allowed);
+        await ApplyAsync(Service(_one));
+        await ApplyAsync(service);
+        Assert.Equal(
+            answers ? $"one {AddressOf(_stranger)}" : "ConnectionRefused",
+            Client.Tcp(_stranger.NetnsPath, AddressOf(A), 8080));
+    }
+
     [Fact]
     public async Task A_guarded_service_answers_its_callers_alone()
     {
