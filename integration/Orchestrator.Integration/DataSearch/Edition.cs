@@ -54,6 +54,6 @@ internal sealed record Edition(int StackStep = 0, int Setting = 0)
             stop_grace_period: 1s
             volumes:
               - {{MountOf(data)}}
-              - {type: bind, source: {{Journal.Mount}}, target: /journal, x-orc-shared: true}
+              - {{Journal.Volume}}
         """;
 }

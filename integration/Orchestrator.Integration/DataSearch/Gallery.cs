@@ -77,6 +77,6 @@ internal sealed class Gallery(Lab lab, Client orc, RestoreStory story)
             command: [sh, /journal/{{id.Split('/')[1]}}, {{DirectoryOf(id)}}, {{id}}]
             stop_grace_period: 3s
             deploy: { placement: { constraints: [node.hostname == {{worker}}] } }
-            volumes: [{{mounts}}, { type: bind, source: {{Journal.Mount}}, target: /journal, x-orc-shared: true }]
+            volumes: [{{mounts}}, {{Journal.Volume}}]
         """;
 }

@@ -11,6 +11,10 @@ internal sealed class Journal(Lab lab, Action<string> trace)
     /// <summary>The directory on each worker that the writers mount at /journal.</summary>
     public const string Mount = "/srv/journal";
 
+    /// <summary>The mount in a compose file. A restore would replace the link to the one file of all workers.</summary>
+    public const string Volume =
+        $"{{type: bind, source: {Mount}, target: /journal, x-orc-shared: true, x-orc-backup: false}}";
+
     private const long SilenceMsMost = 2000;
 
     // The writer adds a last record after its stop signal, as a database does.

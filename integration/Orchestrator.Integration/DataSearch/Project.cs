@@ -47,7 +47,7 @@ internal sealed class Project(Lab lab, Client orc, IReadOnlyList<DataKind> kinds
             {{(HasStandby(data) ? "x-orc-fence-after: 10s" : "")}}
             volumes:
               - {{(data == DataKind.Directory ? "./" : "")}}{{NameOf(data)}}:/data
-              - {type: bind, source: {{Journal.Mount}}, target: /journal, x-orc-shared: true}
+              - {{Journal.Volume}}
         """;
 
     private string Volume(DataKind data) => data switch
