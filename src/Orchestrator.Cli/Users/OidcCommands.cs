@@ -36,15 +36,19 @@ internal sealed class OidcCommands
     private static Command Remove(Shell shell) => shell.OnDestructive(
         new Command("rm", "Remove the provider, and end its sessions"),
         (dryRun, _) => dryRun.RemoveAsync("provider", "oidc", api => api.SetOidcAsync, new SetOidcRequest()),
-        async (session, _, stop) => session.Say(
-            await session.Accounts.SetOidcAsync(new(), cancellationToken: stop), "the provider is removed"));
+        async (session, _, stop) =>
+        {
+            var answer = await session.Accounts.SetOidcAsync(new(), cancellationToken: stop);
+            session.Warn(answer.Warnings);
+            return session.Say(answer, "the provider is removed");
+        });
 
     private async Task<int> SetAsync(Session session, ParseResult parse, CancellationToken cancellation)
     {
         var request = new SetOidcRequest { Provider = Read(parse), ClientSecret = ReadFile(parse.GetValue(_secret)) };
         if (request.Provider.Issuer.Length == 0)
             throw new RefusedException("the issuer is empty; expected a URL with https", ExitCode.Usage);
-        await session.Accounts.SetOidcAsync(request, cancellationToken: cancellation);
+        session.Warn((await session.Accounts.SetOidcAsync(request, cancellationToken: cancellation)).Warnings);
         var servers = (await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation)).Servers;
         return session.Say(
             request.Provider, $"people log in with: orc auth login --oidc --servers {servers[0].ApiAddress} "

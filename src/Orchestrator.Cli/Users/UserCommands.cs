@@ -34,9 +34,16 @@ internal static class UserCommands
 
     private static Command Add(Shell shell)
     {
-        var (name, roles) = (Name("USER"), new RoleOption());
-        return shell.On(new("add", "Add a user, and print an invitation") { name, roles }, (session, parse, stop) =>
-            InviteAsync(session, new() { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } }, stop));
+        var (name, roles, consent) = (Name("USER"), new RoleOption(), new ConsentOptions());
+        var command = new Command("add", "Add a user, and print an invitation") { name, roles };
+        consent.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var user = new InviteUserRequest { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
+            return PrintInvitation(session, user.Name, await consent.CallAsync(
+                session, parse, user.Accept,
+                () => session.Accounts.InviteUserAsync(user, cancellationToken: stop).ResponseAsync, stop));
+        });
     }
 
     private static Command Reset(Shell shell)
@@ -44,17 +51,26 @@ internal static class UserCommands
         var name = Name("USER");
         return shell.On(
             new("reset", "End a user's password, authenticator and sessions, and print a new invitation") { name },
-            (session, parse, stop) =>
-                InviteAsync(session, new() { Name = parse.GetRequiredValue(name), Reset = true }, stop));
+            async (session, parse, stop) =>
+            {
+                var user = new InviteUserRequest { Name = parse.GetRequiredValue(name), Reset = true };
+                var answer = await session.Accounts.InviteUserAsync(user, cancellationToken: stop);
+                return PrintInvitation(session, user.Name, answer);
+            });
     }
 
     private static Command Set(Shell shell)
     {
-        var (name, roles) = (Name("USER"), new RoleOption());
-        return shell.On(new("set", "Replace the roles of a user") { name, roles }, async (session, parse, stop) =>
+        var (name, roles, consent) = (Name("USER"), new RoleOption(), new ConsentOptions());
+        var command = new Command("set", "Replace the roles of a user") { name, roles };
+        consent.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
         {
             var user = new Grantee { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
-            session.Warn((await session.Accounts.SetUserRolesAsync(user, cancellationToken: stop)).Warnings);
+            var answer = await consent.CallAsync(
+                session, parse, user.Accept,
+                () => session.Accounts.SetUserRolesAsync(user, cancellationToken: stop).ResponseAsync, stop);
+            session.Warn(answer.Warnings);
             return session.Say(user, $"user {user.Name} has the roles {GrantText.Format(user.Grants)}");
         });
     }
@@ -77,9 +93,16 @@ internal static class UserCommands
 
     private static Command SetGroup(Shell shell)
     {
-        var (name, roles) = (Name("GROUP"), new RoleOption());
-        return shell.On(new("set", "Replace the roles of a group") { name, roles }, (session, parse, stop) =>
-            SendAsync(session, new() { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } }, stop));
+        var (name, roles, consent) = (Name("GROUP"), new RoleOption(), new ConsentOptions());
+        var command = new Command("set", "Replace the roles of a group") { name, roles };
+        consent.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var group = new Grantee { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
+            return PrintGroup(session, group, await consent.CallAsync(
+                session, parse, group.Accept,
+                () => session.Accounts.SetGroupRolesAsync(group, cancellationToken: stop).ResponseAsync, stop));
+        });
     }
 
     private static Command RemoveGroup(Shell shell)
@@ -89,21 +112,24 @@ internal static class UserCommands
         Task DryRunAsync(DryRun dryRun, ParseResult parse) => dryRun.RemoveAsync(
             "group", parse.GetRequiredValue(name), api => api.SetGroupRolesAsync,
             new Grantee { Name = parse.GetRequiredValue(name) });
-        return shell.OnDestructive(command, DryRunAsync, (session, parse, stop) =>
-            SendAsync(session, new() { Name = parse.GetRequiredValue(name) }, stop));
+        return shell.OnDestructive(command, DryRunAsync, async (session, parse, stop) =>
+        {
+            var group = new Grantee { Name = parse.GetRequiredValue(name) };
+            var answer = await session.Accounts.SetGroupRolesAsync(group, cancellationToken: stop);
+            return PrintGroup(session, group, answer);
+        });
     }
 
-    private static async Task<int> SendAsync(Session session, Grantee group, CancellationToken cancellation)
+    private static int PrintGroup(Session session, Grantee group, SetUserRolesResponse answer)
     {
-        session.Warn((await session.Accounts.SetGroupRolesAsync(group, cancellationToken: cancellation)).Warnings);
+        session.Warn(answer.Warnings);
         return session.Say(group, $"the roles of group {group.Name} are: {GrantText.Format(group.Grants)}");
     }
 
-    private static async Task<int> InviteAsync(Session session, InviteUserRequest user, CancellationToken cancellation)
+    private static int PrintInvitation(Session session, string user, InviteUserResponse answer)
     {
-        var answer = await session.Accounts.InviteUserAsync(user, cancellationToken: cancellation);
         session.Error.WriteLine(
-            $"{user.Name} can use this invitation until {Times.Of(answer.ExpiresMs)}: "
+            $"{user} can use this invitation until {Times.Of(answer.ExpiresMs)}: "
             + $"orc auth accept --servers {string.Join(',', answer.Servers)}");
         session.Warn(answer.Warnings);
         return session.Say(answer, answer.Invitation);

@@ -20,7 +20,7 @@ internal static class AccessMethods
         api.Unary<SignContextRequest, SignContextResponse>(
             "ClusterAccess/SignContext", new AdminContexts(parts.Store, proposals, parts.Time).SignAsync);
         api.Unary<RevokeRequest, RevokeResponse>(
-            "ClusterAccess/Revoke", new Revoking(parts.Store, proposals, servers).RevokeAsync);
+            "ClusterAccess/Revoke", new Revoking(parts.Store, parts.Proposals, servers).RevokeAsync);
         api.Unary<GetAuthorityStatusRequest, AuthorityStatus>(
             "ClusterAccess/GetAuthorityStatus", (_, _, stop) => authority.StatusAsync(stop));
         api.Unary<AdvanceAuthorityRequest, AuthorityStatus>("ClusterAccess/AdvanceAuthority", authority.AdvanceAsync);

@@ -1,7 +1,9 @@
+using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Access;
@@ -38,11 +40,23 @@ internal sealed class AdminContexts(ReplicatedStore store, AccessProposals propo
         var certificate = authority.Sign(asked, Role.Admin, request.Name, now, mark, life)
             ?? throw Refusals.Invalid(
                 "the certificate request is malformed: expected PKCS#10 in DER, signed by its own key");
+        await proposals.PutContextAsync(Describe(certificate, record, caller), caller, cancellation);
         return new()
         {
             CertificatePem = certificate,
             CaCertificatePem = authority.TrustedPem,
             Servers = { cluster.Servers.Select(s => s.ApiAddress) },
+        };
+    }
+
+    private Login Describe(string certificatePem, Administrator person, Caller caller)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(certificatePem);
+        return new Login
+        {
+            Id = SerialNumbers.LineageOf(certificate.SerialNumber), Kind = LoginKind.Context, Name = person.Name,
+            Origin = certificate.SerialNumber, Grants = { Rights.All.Grants }, CreatedMs = proposals.NowMs,
+            ExpiresMs = person.ExpiresMs, CreatedBy = caller.Name, Maker = caller.AsMaker(store.State),
         };
     }
 }

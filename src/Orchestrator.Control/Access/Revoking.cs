@@ -4,8 +4,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
+using Orchestrator.Control.Users;
 using Orchestrator.Model;
-using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Model.Users;
@@ -14,7 +14,7 @@ using Orchestrator.Transport;
 namespace Orchestrator.Control.Access;
 
 /// <summary>Revokes the certificates of administrators, nodes and servers, or one with its copies.</summary>
-internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals, ServerList servers)
+internal sealed class Revoking(ReplicatedStore store, Proposals proposals, ServerList servers)
 {
     public async Task<RevokeResponse> RevokeAsync(RevokeRequest request, Caller caller, CancellationToken cancellation)
     {
@@ -24,12 +24,13 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
             return await RevokeCertificateAsync(request, name, caller, cancellation);
         if (request.Kind == CredentialKind.CredentialAdmin && name == caller.Id)
             CheckOwn(request, caller);
+        IReadOnlyList<string> resting = [];
         if (request.Kind == CredentialKind.CredentialServer)
             await RemoveServerAsync(name, caller, cancellation);
         else
-            await proposals.ProposeAsync(
-                new() { Revoke = new() { Kind = request.Kind, Name = name } }, caller, cancellation);
-        return new() { Name = name, Warnings = { Warnings(store.State, request.Kind, name, proposals.NowMs) } };
+            resting = await CommitAsync(new Revocation { Kind = request.Kind, Name = name }, [], caller, cancellation);
+        var known = Warnings(store.State, request.Kind, name, proposals.NowMs);
+        return new() { Name = name, Warnings = { resting, known } };
     }
 
     private async Task<RevokeResponse> RevokeCertificateAsync(
@@ -40,14 +41,27 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
         var revocation = new CertificateRevocation(before, serial, held, proposals.NowMs);
         if (caller.Login is null && revocation.Ends(RevocationCheck.Describe(caller)))
             CheckOwn(request, caller);
-        var after = await proposals.ProposeAsync(new() { Revoke = revocation.Record }, caller, cancellation);
+        var ends = held is { Kind: CredentialKind.CredentialAdmin }
+            && !before.Accounts.Contexts.ContainsKey(SerialNumbers.LineageOf(serial))
+            ? MakerEnds.OfContext(before, held.Holder) : [];
+        var resting = await CommitAsync(revocation.Record, ends, caller, cancellation);
         return isForeign
             ? new() { Name = serial, Warnings = { "this is no certificate of this cluster, so no access has ended" } }
             : new()
             {
-                Name = serial, Note = revocation.Note,
-                Warnings = { revocation.Warnings(), WarnOfMadeAccess(before, after, held, proposals.NowMs) },
+                Name = serial, Note = revocation.Note, Warnings = { revocation.Warnings(), resting, WarnOfKnown(held) },
             };
+    }
+
+    private Task<IReadOnlyList<string>> CommitAsync(
+        Revocation revocation, IEnumerable<ChangeAccounts> ends, Caller caller, CancellationToken cancellation)
+    {
+        List<Operation> operations =
+        [
+            new Operation { ChangeAccess = new ChangeAccess { Revoke = revocation } },
+            .. ends.Select(end => new Operation { ChangeAccounts = end }),
+        ];
+        return new Withdrawals(store, proposals).CommitAsync(caller, operations, cancellation);
     }
 
     private static (HeldCertificate? Held, bool IsForeign) ReadCertificate(
@@ -69,16 +83,12 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
         }
     }
 
-    private static IEnumerable<string> WarnOfMadeAccess(
-        ClusterState before, ClusterState after, HeldCertificate? held, long nowMs)
+    private IEnumerable<string> WarnOfKnown(HeldCertificate? held) => held switch
     {
-        if (held is not null)
-            return held.Kind == CredentialKind.CredentialAdmin ? Warnings(after, held.Kind, held.Holder, nowMs) : [];
-        return Orphans.In(after, nowMs).Select(made => made.Warning)
-            .Except(Orphans.In(before, nowMs).Select(made => made.Warning))
-            .Append("join tokens that its holder knows, and contexts that it has made, still work; "
-                + "`orc cluster token ls` and `orc cluster context ls` list them");
-    }
+        null => ["join tokens that its holder knows still work; `orc cluster token ls` lists them"],
+        { Kind: CredentialKind.CredentialAdmin } => Warnings(store.State, held.Kind, held.Holder, proposals.NowMs),
+        _ => [],
+    };
 
     private static string NameOf(ClusterState state, RevokeRequest request) => request.Kind switch
     {
@@ -140,8 +150,7 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
     private static IEnumerable<string> Warnings(ClusterState state, CredentialKind kind, string name, long nowMs)
     {
         if (kind == CredentialKind.CredentialAdmin)
-            foreach (var warning in new RemainingAccess(state, $"context:{name}", Rights.All, nowMs).Warnings()
-                .Union(Orphans.WarningsOf(state, $"context:{name}", nowMs)))
+            foreach (var warning in new RemainingAccess(state, $"context:{name}", Rights.All, nowMs).Warnings())
                 yield return warning;
         if (kind == CredentialKind.CredentialAgent)
             yield return "if somebody else controls this machine, also run `orc cluster token rotate agent` and change "

@@ -45,7 +45,9 @@ internal sealed class Authorization(
             caller = caller.WithoutRole();
         }
         caller.AttachTo(context);
-        if (RefusalOf(context, caller) is { } refusal)
+        if (revocations.FindRest(caller) is { } rest)
+            await RefuseAsync(context, caller, StatusCode.Unauthenticated, rest);
+        else if (RefusalOf(context, caller) is { } refusal)
             await RefuseAsync(context, caller, StatusOf(context, caller), refusal);
         else
             await AnswerAsync(context, caller, next);
@@ -88,6 +90,8 @@ internal sealed class Authorization(
     private bool IsRevoked(HttpContext context, Caller caller)
     {
         if (revocations.Find(caller) is { } revocation && !MayJoinAgain(context.Request, revocation))
+            return true;
+        if (revocations.FindRest(caller) is not null)
             return true;
         // A join needs no valid certificate, but a server that forwards it does.
         return (caller.IsForwarded || !IsJoin(context.Request))

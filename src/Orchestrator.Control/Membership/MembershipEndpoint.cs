@@ -136,10 +136,15 @@ internal sealed class MembershipEndpoint(
         return new RenewResponse { CertificatePem = certificate, CaCertificatePem = authority.TrustedPem };
     }
 
-    private Task<ClusterState> NoteRenewalAsync(Caller caller, int step, long endMs, CancellationToken cancellation) =>
-        new AccessProposals(store, proposals).ProposeAsync(
+    private async Task NoteRenewalAsync(Caller caller, int step, long endMs, CancellationToken cancellation)
+    {
+        var access = new AccessProposals(store, proposals);
+        var state = await access.ProposeAsync(
             new() { RenewAdministrator = new() { Name = caller.Id, AuthorityStep = step, ExpiresMs = endMs } }, caller,
             cancellation);
+        if (state.Accounts.FindContext(caller.AsMaker(state)) is { } known && known.ExpiresMs < endMs)
+            await access.PutContextAsync(new Login(known) { ExpiresMs = endMs }, caller, cancellation);
+    }
 
     private async Task<LeaveClusterResponse> LeaveClusterAsync(LeaveClusterRequest request, ServerCallContext context)
     {

@@ -8,6 +8,7 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Roles;
@@ -60,7 +61,11 @@ internal sealed class LoginCheck(
     }
 
     private Rights? FindRights(Login login) =>
-        !IsRevoked(login, store.State) && login.ExpiresMs > NowMs ? store.State.Accounts.RightsOf(login) : null;
+        !IsRevoked(login, store.State) && !IsBarred(login, store.State) && login.ExpiresMs > NowMs
+            ? store.State.Accounts.RightsOf(login) : null;
+
+    private static bool IsBarred(Login login, ClusterState state) =>
+        state.Accounts.Logins.GetValueOrDefault(login.Id) is { } known && (known.Rests() || known.HasOldAuthority);
 
     private static bool IsRevoked(Login login, ClusterState state) =>
         !state.Accounts.Logins.ContainsKey(login.Id) || state.Accounts.HasLostOrigin(login, state.Access);
@@ -74,7 +79,9 @@ internal sealed class LoginCheck(
             throw Refusals.Unauthenticated(
                 "the token is unknown: it was revoked, has expired, or belongs to another cluster; people log in with "
                 + "`orc auth login`");
-        var rights = FindRights(login) ?? throw Expired(login);
+        var rights = FindRights(login)
+            ?? throw (login.ExpiresMs <= NowMs ? Expired(login)
+                : Refusals.Unauthenticated(RestingRecords.Explain(login)));
         noteUse(login);
         return caller with { Login = login, Rights = rights };
     }

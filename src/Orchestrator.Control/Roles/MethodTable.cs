@@ -251,6 +251,7 @@ internal static class MethodTable
         List("Accounts/ListLogins", null), List<LoginName>("Accounts/RevokeLogin", null, _ => "revoke a login"),
         List<CreateTokenRequest>("Accounts/CreateToken", Own, _ => "create a token"),
         List<LoginName>("Accounts/RotateToken", Own, _ => "rotate a token"),
+        List("Accounts/ListResting", Own), List<AdoptAccessRequest>("Accounts/AdoptAccess", Own, _ => "adopt access"),
         List("Accounts/ListAudit", Own), OnCluster("Accounts/ListUsers", Own),
         OnCluster<InviteUserRequest>("Accounts/InviteUser", Own,
             r => r.Reset ? $"reset user {r.Name}" : $"add user {r.Name} as {GrantText.Format(r.Grants)}"),

@@ -10,6 +10,14 @@ internal sealed class AccessProposals(ReplicatedStore store, Proposals proposals
 {
     public long NowMs => proposals.NowMs;
 
+    /// <summary>Adds the record of a context file, or moves its end. Below format level 8, its name has none yet.
+    /// </summary>
+    public async Task PutContextAsync(Login context, Caller caller, CancellationToken cancellation)
+    {
+        if (store.State.FormatLevel >= FormatLevel.Eighth)
+            await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { PutContext = context });
+    }
+
     /// <summary>Commits a change, and returns the new state of the cluster.</summary>
     /// <exception cref="Grpc.Core.RpcException">The change is refused.</exception>
     public async Task<ClusterState> ProposeAsync(ChangeAccess change, Caller caller, CancellationToken cancellation)

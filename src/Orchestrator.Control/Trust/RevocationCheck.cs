@@ -5,6 +5,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Trust;
@@ -23,6 +24,16 @@ internal sealed class RevocationCheck(Identity identity)
     /// <summary>Returns the revocation of the caller's certificate, or null if the certificate is valid.</summary>
     public Revocation? Find(Caller caller) =>
         caller.Role is null && !caller.IsFormerNode ? null : Find(Describe(caller));
+
+    /// <summary>Returns the reason why the caller's context rests, or null.</summary>
+    public string? FindRest(Caller caller) =>
+        caller.Role != Role.Admin || Store is null ? null : FindRest(Store.State.Accounts, Describe(caller));
+
+    public static string? FindRest(AccountRecords accounts, HeldCertificate held) =>
+        accounts.FindContext(held.Holder, held.Serial, held.ExpiresMs) is not { } context || !context.Rests() ? null
+        : held.IsContextOfServer ? "this context is older than the restore of the cluster; copy the new context file "
+            + $"from a server, where it is usually {AdminContext.DefaultPath}"
+        : RestingRecords.Explain(context) + $"; root on a server is an owner, by {AdminContext.DefaultPath}";
 
     /// <summary>
     /// Returns a phrase for an error message if the certificate of a peer was revoked or its CA was replaced.

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -15,6 +16,8 @@ namespace Orchestrator.Control.Users;
 /// <summary>Issues, lists and revokes sessions and tokens. The state has only their hashes.</summary>
 internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimeProvider time)
 {
+    private readonly Withdrawals _withdrawals = new Withdrawals(store, proposals);
+
     public Task<IssuedLogin> BeginSessionAsync(
         Login session, Caller caller, CancellationToken cancellation, params ChangeAccounts[] before)
     {
@@ -33,32 +36,47 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         if (request.LivesMs is < 0 or > AccountRules.TokenMostMs)
             throw Refusals.Invalid($"the lifetime is {Amount.Seconds(request.LivesMs)}; it must be up to 366 days");
         var token = Prepare("create", new() { Name = request.Name, Grants = { request.Grants } }, caller);
-        var warnings = InheritedNames.Warnings(store.State, request.Grants, caller.Rights).ToList();
-        if (caller.Rights.OwnsCluster)
-            warnings.AddRange(PipelinePermits.Warnings(store.State, request.Grants, ImageReference.Complete));
+        var inherited = InheritedNames.Find(store.State, request.Grants, caller.Rights);
+        ChangeGate.Require(inherited, new Consent(request.Accept));
+        var warnings = caller.Rights.OwnsCluster
+            ? PipelinePermits.Warnings(store.State, request.Grants, ImageReference.Complete).ToList() : [];
         var livesMs = request.LivesMs > 0 ? request.LivesMs : AccountRules.TokenMs;
         return new IssuedLogin(await IssueAsync(token, livesMs, caller, [], stop)) { Warnings = { warnings } };
     }
 
-    public Task<IssuedLogin> RotateAsync(LoginName request, Caller caller, CancellationToken cancellation)
+    public async Task<IssuedLogin> RotateAsync(LoginName request, Caller caller, CancellationToken cancellation)
     {
         if (Find(request.Name, caller) is not { Kind: LoginKind.Token } old)
             throw Refusals.Invalid("this is the session of a person, and only tokens can be rotated");
         var token = Prepare("rotate", old.Clone(), caller);
-        return IssueAsync(token, old.ExpiresMs - old.CreatedMs, caller, [new() { RemoveLogin = old.Id }], cancellation);
+        var issued = Issue(token, old.ExpiresMs - old.CreatedMs, caller);
+        List<ChangeAccounts> changes = [new() { RemoveLogin = old.Id }, new() { AddLogin = token }];
+        if (old.Id == caller.Login?.Id)
+            changes.AddRange(MakerEnds.HandOver(store.State, old, token));
+        issued.Warnings.Add(await _withdrawals.CommitAsync(caller, cancellation, changes));
+        return issued;
     }
 
-    public Task<Nothing> RevokeAsync(LoginName request, Caller caller, CancellationToken cancellation)
+    public async Task<RevokeLoginResponse> RevokeAsync(LoginName request, Caller caller, CancellationToken cancellation)
     {
-        var all = FindSessions(request.Name, caller) is [_, ..] sessions ? sessions : [Find(request.Name, caller)];
-        var ids = string.Join(", ", all.Select(login => login.Id));
-        Describe(caller, $"revoke login {ids} of {AccountRecords.NameOf(all[0])}", all[0]);
-        return RemoveAsync(all, caller, cancellation);
+        List<ChangeAccounts> ends = caller.Rights.OwnsCluster ? [.. MakerEnds.OfPerson(store.State, request.Name)] : [];
+        var all = FindSessions(request.Name, caller);
+        if (all.Count + ends.Count == 0)
+            all.Add(Find(request.Name, caller));
+        var first = all.FirstOrDefault() ?? ends[0].EndMaker;
+        var ids = string.Concat(all.Select((login, index) => $"{(index > 0 ? "," : "")} {login.Id}"));
+        Describe(caller, $"revoke login{ids} of {AccountRecords.NameOf(first)}", first);
+        var changes = ends.Concat(all.Select(login => new ChangeAccounts { RemoveLogin = login.Id }));
+        return new RevokeLoginResponse { Warnings = { await _withdrawals.CommitAsync(caller, cancellation, changes) } };
     }
 
-    public Task<Nothing> LogOutAsync(Nothing _, Caller caller, CancellationToken cancellation) => RemoveAsync(
-        [caller.Login ?? throw Refusals.Precondition("a context file is no login; `orc cluster revoke admin` ends it")],
-        caller, cancellation);
+    public async Task<Nothing> LogOutAsync(Nothing _, Caller caller, CancellationToken cancellation)
+    {
+        var login = caller.Login
+            ?? throw Refusals.Precondition("a context file is no login; `orc cluster revoke admin` ends it");
+        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { RemoveLogin = login.Id });
+        return new Nothing();
+    }
 
     public async Task<ListLoginsResponse> ListAsync(Nothing _, Caller caller, CancellationToken cancellation)
     {
@@ -85,6 +103,7 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         if (caller is { Login.Kind: LoginKind.Token, Rights.OwnsCluster: false })
             throw Refusals.Precondition("the token of a stack cannot make tokens, because they would outlive it");
         (token.CreatedBy, token.UsedMs) = (caller.Name, 0);
+        (token.IsOrphan, token.IsUnconfirmed, token.HasOldAuthority) = (false, false, false);
         // A token that rotates itself stays with the person who has made it.
         if (token.Id != caller.Login?.Id)
             token.Maker = caller.AsMaker(store.State);
@@ -100,24 +119,24 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
     private async Task<IssuedLogin> IssueAsync(
         Login login, long livesMs, Caller caller, ChangeAccounts[] before, CancellationToken cancellation)
     {
+        var issued = Issue(login, livesMs, caller);
+        await proposals.CommitAsync(caller, cancellation, [.. before, new() { AddLogin = login }]);
+        return issued;
+    }
+
+    /// <summary>Completes the record of a login. Its token works when that record is committed.</summary>
+    private IssuedLogin Issue(Login login, long livesMs, Caller caller)
+    {
         var (cluster, nowMs) = (store.State.Cluster!, time.GetUtcNow().ToUnixTimeMilliseconds());
         var token = AccessToken.Create(AccessToken.Access, cluster.CaCertificatePem);
         (login.Id, login.Hash, login.Address) = (token.Id, ByteString.CopyFrom(token.Hash), caller.Address);
         (login.CreatedMs, login.ExpiresMs) = (nowMs, nowMs + livesMs);
         caller.Actor.Call?.Action += $" (id {login.Id})";
-        await proposals.CommitAsync(caller, cancellation, [.. before, new() { AddLogin = login }]);
         return new()
         {
             Login = Show(login), Token = token.Text, Servers = { cluster.Servers.Select(server => server.ApiAddress) },
             CaCertificatePem = CertificateAuthority.Of(cluster, Role.Server).TrustedPem,
         };
-    }
-
-    private async Task<Nothing> RemoveAsync(List<Login> logins, Caller caller, CancellationToken cancellation)
-    {
-        await proposals.CommitAsync(
-            caller, cancellation, [.. logins.Select(login => new ChangeAccounts { RemoveLogin = login.Id })]);
-        return new();
     }
 
     private static bool IsToken(Login login, string name) =>
@@ -143,8 +162,8 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         || (login.Kind == LoginKind.Password && AccountRecords.NameOf(login) == caller.Name)
         || (login.Kind == LoginKind.Token && login.Grants.All(grant => caller.Rights.Has(Right.Own, grant.Stack))));
 
-    private string WarnOf(Login login) => login.Kind == LoginKind.Token && login.ExpiresMs > proposals.NowMs
-        && MadeAccess.Of(store.State, login, proposals.NowMs) is { IsOrphan: true } made ? made.Warning : "";
+    private string WarnOf(Login login) => login.ExpiresMs > proposals.NowMs && (login.Rests() || login.HasOldAuthority)
+        ? RestingRecords.Explain(login) : "";
 
     private bool HasEnded(Login login) => store.State.Accounts.HasLostOrigin(login, store.State.Access);
 

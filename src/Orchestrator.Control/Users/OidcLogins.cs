@@ -4,6 +4,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Users;
 
@@ -17,7 +18,7 @@ internal sealed class OidcLogins(
     private OidcProvider Provider => store.State.Accounts.Oidc
         ?? throw Refusals.Precondition("the cluster has no OpenID Connect provider; `orc auth oidc set` adds one");
 
-    public async Task<Nothing> SetAsync(SetOidcRequest request, Caller caller, CancellationToken cancellation)
+    public async Task<SetOidcResponse> SetAsync(SetOidcRequest request, Caller caller, CancellationToken cancellation)
     {
         var provider = new OidcProvider(request.Provider ?? new()) { SealedSecret = null };
         provider.GroupsClaim = provider.GroupsClaim.Length > 0 ? provider.GroupsClaim : "groups";
@@ -25,8 +26,9 @@ internal sealed class OidcLogins(
             await CheckAsync(request, cancellation);
         if (Encoding.UTF8.GetBytes(request.ClientSecret) is { Length: > 0 } secret)
             provider.SealedSecret = key().Seal(SecretKind.Secret, "", "oidc", secret, template: false);
-        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { SetOidc = provider });
-        return new();
+        var change = new ChangeAccounts { SetOidc = provider };
+        var warnings = await new Withdrawals(store, proposals).CommitAsync(caller, cancellation, change);
+        return new SetOidcResponse { Warnings = { warnings } };
     }
 
     public Task<BeginOidcResponse> BeginAsync(BeginOidcRequest request, Caller caller, CancellationToken cancellation)
@@ -44,7 +46,11 @@ internal sealed class OidcLogins(
         var secret = Encoding.UTF8.GetString(provider.SealedSecret is { } kept ? key().Open(kept) ?? [] : []);
         var claims = await AskAsync(provider, c =>
             c.FinishAsync(request, secret, cancellation), Refusals.Unauthenticated);
-        var groups = claims.GroupsIn(provider.GroupsClaim).Distinct().Where(store.State.Accounts.Groups.ContainsKey);
+        var known = store.State.Accounts.Groups;
+        var groups = claims.GroupsIn(provider.GroupsClaim).Distinct().Where(known.ContainsKey).ToList();
+        // A session without this group would also put the tokens to rest that the person has made with its roles.
+        if (groups.Find(group => known[group].IsUnconfirmed) is { } resting)
+            throw Refusals.Denied(RestingRecords.ExplainGroup(resting));
         var session = new Login { Kind = LoginKind.Oidc, Name = claims.Name, Groups = { groups } };
         if (session.Groups.Count == 0)
             throw Refusals.Denied($"{session.Name} is in no group with a role; {claims.Explain(provider.GroupsClaim)}");

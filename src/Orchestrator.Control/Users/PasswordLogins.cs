@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 using OtpNet;
 using QRCoder;
@@ -55,6 +56,8 @@ internal sealed class PasswordLogins(
     private async Task<IssuedLogin> BeginSessionAsync(
         User user, long step, string newHash, Caller caller, CancellationToken cancellation)
     {
+        if (user.IsUnconfirmed)
+            throw Refusals.Denied(RestingRecords.ExplainUser(user.Name));
         if (step <= user.Credentials.UsedStep)
             throw Refusals.Unauthenticated("this code was already used; wait for the next one");
         var use = new UseCode

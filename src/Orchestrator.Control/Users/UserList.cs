@@ -3,9 +3,8 @@ using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Sources;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;
@@ -31,43 +30,42 @@ internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<
         var invitation = AccessToken.Create(AccessToken.Invitation, cluster.CaCertificatePem);
         var user = Create(request, invitation);
         var before = request.Reset ? await ReadRightsAsync(user.Name, cancellation) : null;
-        var inherited = FindInherited(request.Grants, [], caller);
-        await ChangeAsync(request.Reset ? new() { ResetUser = user } : new() { AddUser = user }, caller, cancellation);
+        CheckNames(request.Grants, [], request.Accept, caller);
+        await proposals.CommitAsync(
+            caller, cancellation, request.Reset ? new ChangeAccounts { ResetUser = user } : new() { AddUser = user });
         return new()
         {
             Invitation = invitation.Text, ExpiresMs = user.InvitedUntilMs,
             Servers = { cluster.Servers.Select(server => server.ApiAddress) },
-            Warnings = { before is null ? inherited : FindRemaining(user.Name, before, Rights.None) },
+            Warnings = { before is null ? [] : FindRemaining(user.Name, before, Rights.None).WarningsOfReset() },
         };
     }
 
     public async Task<SetUserRolesResponse> SetRolesAsync(Grantee user, Caller caller, CancellationToken cancellation)
     {
         var before = await ReadRightsAsync(user.Name, cancellation);
-        var inherited = FindInherited(user.Grants, before.Grants, caller);
-        await ChangeAsync(new() { SetUserRoles = user }, caller, cancellation);
-        return new() { Warnings = { inherited, FindRemaining(user.Name, before, new Rights(user.Grants)) } };
+        CheckNames(user.Grants, before.Grants, user.Accept, caller);
+        var resting = await ChangeAsync(new ChangeAccounts { SetUserRoles = RolesOf(user) }, caller, cancellation);
+        return new() { Warnings = { resting, FindRemaining(user.Name, before, new Rights(user.Grants)).Warnings() } };
     }
 
     public async Task<SetUserRolesResponse> SetGroupAsync(Grantee group, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        var before = store.State;
-        var inherited = FindInherited(
-            group.Grants, before.Accounts.Groups.GetValueOrDefault(group.Name)?.Grants ?? [], caller);
-        await ChangeAsync(new ChangeAccounts { SetGroupRoles = group }, caller, cancellation);
-        IEnumerable<string> WarningsIn(ClusterState state) =>
-            Orphans.In(state, proposals.NowMs).Select(made => made.Warning);
-        var orphaned = WarningsIn(store.State).Except(WarningsIn(before));
-        return new SetUserRolesResponse { Warnings = { inherited, orphaned } };
+        var before = store.State.Accounts.Groups.GetValueOrDefault(group.Name)?.Grants ?? [];
+        CheckNames(group.Grants, before, group.Accept, caller);
+        var resting = await ChangeAsync(new ChangeAccounts { SetGroupRoles = RolesOf(group) }, caller, cancellation);
+        return new SetUserRolesResponse { Warnings = { resting } };
     }
 
     public async Task<RemoveUserResponse> RemoveAsync(UserName user, Caller caller, CancellationToken cancellation)
     {
         var before = await ReadRightsAsync(user.Name, cancellation);
-        await ChangeAsync(new() { RemoveUser = user.Name }, caller, cancellation);
-        return new() { Warnings = { FindRemaining(user.Name, before, Rights.None) } };
+        var resting = await ChangeAsync(new() { RemoveUser = user.Name }, caller, cancellation);
+        return new() { Warnings = { resting, FindRemaining(user.Name, before, Rights.None).Warnings() } };
     }
+
+    private static Grantee RolesOf(Grantee request) => new Grantee { Name = request.Name, Grants = { request.Grants } };
 
     private async Task<Rights> ReadRightsAsync(string user, CancellationToken cancellation)
     {
@@ -75,15 +73,15 @@ internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<
         return new Rights(store.State.Accounts.Users.GetValueOrDefault(user)?.Grants ?? []);
     }
 
-    private List<string> FindInherited(IEnumerable<Grant> roles, IEnumerable<Grant> earlier, Caller caller)
+    private void CheckNames(
+        IEnumerable<Grant> roles, IEnumerable<Grant> earlier, IReadOnlyCollection<string> accepted, Caller caller)
     {
         var added = roles.ExceptBy(earlier.Select(grant => grant.Stack), grant => grant.Stack);
-        return [.. InheritedNames.Warnings(store.State, added, caller.Rights)];
+        ChangeGate.Require(InheritedNames.Find(store.State, added, caller.Rights), new Consent(accepted));
     }
 
-    private IEnumerable<string> FindRemaining(string user, Rights before, Rights kept) =>
-        new RemainingAccess(store.State, user, before, proposals.NowMs) { Kept = kept }.Warnings()
-            .Union(Orphans.WarningsOf(store.State, user, proposals.NowMs));
+    private RemainingAccess FindRemaining(string user, Rights before, Rights kept) =>
+        new RemainingAccess(store.State, user, before, proposals.NowMs) { Kept = kept };
 
     private User Create(InviteUserRequest request, AccessToken invitation) => new()
     {
@@ -97,9 +95,6 @@ internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<
         },
     };
 
-    private async Task<Nothing> ChangeAsync(ChangeAccounts change, Caller caller, CancellationToken cancellation)
-    {
-        await proposals.CommitAsync(caller, cancellation, change);
-        return new();
-    }
+    private Task<IReadOnlyList<string>> ChangeAsync(ChangeAccounts change, Caller caller, CancellationToken stop) =>
+        new Withdrawals(store, proposals).CommitAsync(caller, stop, change);
 }

@@ -16,6 +16,9 @@ internal static class UserMethods
         BindPasswords(api, new PasswordLogins(parts.Store, logins, limits, parts.Key, parts.Time));
         BindOidc(api, parts.Store, new(parts.Store, parts.Proposals, logins, limits, parts.Key));
         BindUsers(api, new(parts.Store, parts.Proposals, parts.Key, parts.Time));
+        var adoptions = new Adoptions(parts.Store, parts.Proposals);
+        api.Unary<Nothing, RestingList>("Accounts/ListResting", adoptions.ListAsync);
+        api.Unary<AdoptAccessRequest, RestingList>("Accounts/AdoptAccess", adoptions.AdoptAsync);
         api.Unary<ListAuditRequest, AuditRecords>(
             "Accounts/ListAudit", new AuditReader(parts.Store, audit).ListAsync);
     }
@@ -29,7 +32,7 @@ internal static class UserMethods
         api.Unary<Nothing, ListLoginsResponse>("Accounts/ListLogins", logins.ListAsync);
         api.Unary<CreateTokenRequest, IssuedLogin>("Accounts/CreateToken", logins.CreateAsync);
         api.Unary<LoginName, IssuedLogin>("Accounts/RotateToken", logins.RotateAsync);
-        api.Unary<LoginName, Nothing>("Accounts/RevokeLogin", logins.RevokeAsync);
+        api.Unary<LoginName, RevokeLoginResponse>("Accounts/RevokeLogin", logins.RevokeAsync);
     }
 
     private static void BindPasswords(MethodBinder api, PasswordLogins passwords)
@@ -45,7 +48,7 @@ internal static class UserMethods
             Task.FromResult(new LoginOptions { OidcIssuer = store.State.Accounts.Oidc?.Issuer ?? "" }));
         api.Unary<BeginOidcRequest, BeginOidcResponse>("Auth/BeginOidc", oidc.BeginAsync);
         api.Unary<FinishOidcRequest, IssuedLogin>("Auth/FinishOidc", oidc.FinishAsync);
-        api.Unary<SetOidcRequest, Nothing>("Accounts/SetOidc", oidc.SetAsync);
+        api.Unary<SetOidcRequest, SetOidcResponse>("Accounts/SetOidc", oidc.SetAsync);
     }
 
     private static void BindUsers(MethodBinder api, UserList users)

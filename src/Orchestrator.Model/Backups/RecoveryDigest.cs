@@ -47,7 +47,7 @@ public static class RecoveryDigest
     [
         .. state.Accounts.Users.Values.Select(TextOf), .. state.Accounts.Groups.Values.Select(TextOf),
         .. state.Accounts.Policies.Values.Select(TextOf),
-        .. state.Accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token).Select(login => login.Id),
+        .. state.Accounts.Made.Select(made => made.Rests() ? $"{made.Id} rests" : made.Id),
         .. state.Access.Administrators.Keys, .. state.Access.Revocations.Values.Select(TextOf),
         .. state.Registry.Users.Keys, state.Cluster?.LockedKey.ToBase64() ?? "",
     ];

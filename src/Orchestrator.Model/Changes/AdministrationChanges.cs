@@ -25,7 +25,8 @@ internal static class AdministrationChanges
 
     /// <summary>Refuses the change of a caller whose login was revoked while the call was under way.</summary>
     public static Refusal? CheckLogin(Draft draft, Change change) =>
-        change is { Term: 0, Actor.Login: { Length: > 0 } id } && !draft.Accounts.Logins.ContainsKey(id)
+        change is { Term: 0, Actor.Login: { Length: > 0 } id }
+        && draft.Accounts.Logins.GetValueOrDefault(id) is null or { IsOrphan: true } or { HasOldAuthority: true }
             ? Refuse.Forbidden("the token was revoked") : null;
 
     /// <summary>The record has only the kind of a refusal, because releases may word its message differently.</summary>

@@ -19,6 +19,7 @@ using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Model.Updates;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Changes;
@@ -71,6 +72,7 @@ public static class ChangeApplication
         }
         foreach (var id in draft.UpdatedServices)
             DependencyRestart.Follow(draft, id);
+        OrphanMarks.Follow(draft, change);
         SleepChanges.Follow(state, draft);
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))
             IdentityChanges.Name(draft, volume);

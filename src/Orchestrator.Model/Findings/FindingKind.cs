@@ -189,6 +189,9 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "protected-volume", RiskKind.DeletedFiles,
         "A volume that has backups or a standby is removed.");
 
+    public static readonly FindingKind UsedName = Risk(
+        "used-name", RiskKind.UsedName, "A new role or token gets the volumes, secrets or logs of a removed stack.");
+
     public static readonly FindingKind NoGoodReplica = Refusal(
         "no-good-replica", "Fewer replicas leave only canaries, a failed version, or slots on lost nodes.");
 

@@ -4,6 +4,7 @@ using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Servers;
@@ -50,6 +51,7 @@ internal static class ServerChanges
             VolumeChanges.RecordDevices(draft);
             WriterLeases.NoteAll(draft);
             VolumeDepartures.HoldBack(draft);
+            EarlierMakers.RecordAll(draft);
         }
         return null;
     }

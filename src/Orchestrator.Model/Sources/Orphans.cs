@@ -3,20 +3,16 @@ using Orchestrator.Model.Users;
 
 namespace Orchestrator.Model.Sources;
 
-/// <summary>Finds the tokens, contexts and Git sources whose makers lack their rights now. None of them ends by itself,
-/// because jobs and colleagues may depend on it.</summary>
+/// <summary>Finds the tokens, contexts and Git sources whose makers lack their rights now.</summary>
 public static class Orphans
 {
-    public static IEnumerable<MadeAccess> In(ClusterState state, long nowMs) =>
-        MadeAccess.In(state, nowMs).Concat(state.Sources.Values.Select(source => Of(state, source, nowMs)))
-            .Where(made => made.IsOrphan);
+    public static IEnumerable<MadeAccess> In(ClusterState state, long nowMs) => MadeAccess.OrphansIn(state, nowMs)
+        .Concat(state.Sources.Values.Select(source => Of(state, source, nowMs)).Where(made => made.IsOrphan));
 
     /// <summary>A source that has met its lack of rights reports that itself, as the same alert.</summary>
     public static IEnumerable<Finding> Findings(ClusterState state, long nowMs) =>
     [
-        .. from made in MadeAccess.In(state, nowMs)
-           where made.IsOrphan
-           select new Finding(made.Finding) { Problem = $"{made.Finding.Problem}, but lacks its rights now" },
+        .. MadeAccess.OrphansIn(state, nowMs).Select(made => made.Finding), .. MadeAccess.FindUnconfirmed(state, nowMs),
         .. from source in state.Sources.Values
            where source.Paused || source.Problem?.Kind != GitProblemKind.Rights
            let made = Of(state, source, nowMs)
@@ -24,8 +20,9 @@ public static class Orphans
            select made.Finding,
     ];
 
-    public static IEnumerable<string> WarningsOf(ClusterState state, string maker, long nowMs) =>
-        In(state, nowMs).Where(made => made.MadeBy == maker).Select(made => made.Warning);
+    /// <summary>Names the orphans that a change makes.</summary>
+    public static IEnumerable<string> WarningsOf(ClusterState before, ClusterState after, long nowMs) =>
+        In(after, nowMs).Select(made => made.Warning).Except(In(before, nowMs).Select(made => made.Warning));
 
     public static MadeAccess Of(ClusterState state, GitSource source, long nowMs)
     {
@@ -39,6 +36,6 @@ public static class Orphans
             Problem = $"{name} has added the source {source.Name}, "
                 + (rests ? "which now rests" : "and that context has expired"),
         };
-        return new MadeAccess(name, rights, rests || maker.HasExpired, finding);
+        return new MadeAccess(name, rests || maker.HasExpired, finding);
     }
 }

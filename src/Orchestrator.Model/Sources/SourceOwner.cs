@@ -50,8 +50,11 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
     private string DescribeEnd() => login.Kind switch
     {
         LoginKind.Password => "that user was removed",
+        LoginKind.Token when accounts.Logins.GetValueOrDefault(login.Id) is { IsOrphan: true } => "that token rests",
         LoginKind.Token => "that token was revoked or rotated, or has expired",
+        LoginKind.Oidc when login.IsRevoked => "that person was revoked",
         LoginKind.Oidc => "the cluster no longer uses that provider of logins",
+        _ when accounts.FindContext(login) is { IsOrphan: true } => "that context rests",
         _ => "that context file was revoked",
     };
 }

@@ -9,6 +9,9 @@ namespace Orchestrator.Model.State;
 /// </summary>
 public sealed record AccessRecords
 {
+    /// <summary>The name in the certificates of the context files that servers write for themselves.</summary>
+    public const string ServersAdministrator = "admin";
+
     internal static AccessRecords None { get; } = new();
 
     /// <summary>The join tokens by id. The two permanent tokens are in the record of the cluster instead.</summary>

@@ -13,9 +13,16 @@ public sealed record AccountRecords
 
     public ImmutableSortedDictionary<string, Login> Logins { get; init; } = ClusterState.ById<Login>();
 
+    /// <summary>The context files by the lineage of their certificates. See <see cref="ContextRecords"/>.</summary>
+    public ImmutableSortedDictionary<string, Login> Contexts { get; init; } = ClusterState.ById<Login>();
+
     public ImmutableSortedDictionary<string, StackPolicy> Policies { get; init; } = ClusterState.ById<StackPolicy>();
 
     public OidcProvider? Oidc { get; init; }
+
+    /// <summary>The tokens and contexts, which outlast the login of their maker.</summary>
+    public IEnumerable<Login> Made =>
+        Logins.Values.Where(login => login.Kind == LoginKind.Token).Concat(Contexts.Values);
 
     public StackPolicy PolicyOf(string stack) => Policies.GetValueOrDefault(stack) ?? new() { Stack = stack };
 
@@ -28,7 +35,7 @@ public sealed record AccountRecords
 
     /// <summary>A session from a link ends with the certificate or the session that has made the link.</summary>
     public bool HasLostOrigin(Login login, AccessRecords access) => login.Kind == LoginKind.Context
-        ? access.FindOfContext(login) is not null
+        ? access.FindOfContext(login) is not null || this.FindContext(login)?.Rests() == true
         : login.Origin.Length > 0 && !Logins.ContainsKey(login.Origin);
 
     /// <summary>Returns the name in audit records. Its prefix keeps a token from passing for a person.</summary>
@@ -36,6 +43,11 @@ public sealed record AccountRecords
         login.Kind == LoginKind.Password ? login.Name : $"{login.Kind.ToString().ToLowerInvariant()}:{login.Name}";
 
     internal AccountRecords With(User user) => this with { Users = Users.SetItem(user.Name, user) };
+
+    /// <summary>Replaces tokens and contexts, or adds contexts.</summary>
+    internal AccountRecords WithMade(IEnumerable<Login> made) => made.Aggregate(this, (all, next) =>
+        next.Kind == LoginKind.Token ? all with { Logins = all.Logins.SetItem(next.Id, next) }
+            : all with { Contexts = all.Contexts.SetItem(next.Id, next) });
 
     internal AccountRecords WithoutLogins(Func<Login, bool> ends) =>
         this with { Logins = Logins.RemoveRange(Logins.Values.Where(ends).Select(login => login.Id)) };
@@ -46,7 +58,7 @@ public sealed record AccountRecords
         var snapshot = new AccountsSnapshot
         {
             Users = { Users.Values }, Groups = { Groups.Values }, Logins = { Logins.Values },
-            Policies = { Policies.Values }, Oidc = Oidc,
+            Policies = { Policies.Values }, Oidc = Oidc, Contexts = { Contexts.Values },
         };
         return snapshot.CalculateSize() > 0 ? snapshot : null;
     }
@@ -56,6 +68,7 @@ public sealed record AccountRecords
         Users = ClusterState.ById(snapshot.Users, user => user.Name),
         Groups = ClusterState.ById(snapshot.Groups, group => group.Name),
         Logins = ClusterState.ById(snapshot.Logins, login => login.Id),
+        Contexts = ClusterState.ById(snapshot.Contexts, context => context.Id),
         Policies = ClusterState.ById(snapshot.Policies, policy => policy.Stack),
         Oidc = snapshot.Oidc,
     };

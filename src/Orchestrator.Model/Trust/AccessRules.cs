@@ -9,8 +9,7 @@ public static class AccessRules
 {
     public const int TokensMost = 100, AdministratorsMost = 1000;
 
-    /// <summary>The name in the certificates of the context files that servers write for themselves.</summary>
-    public const string ServersAdministrator = "admin";
+    public const string ServersAdministrator = AccessRecords.ServersAdministrator;
 
     private const int NameMost = 64, NoteMost = 200, HashBytes = 32;
 

@@ -23,6 +23,16 @@ internal sealed class AccountChanges(Draft draft)
         ChangeAccounts.KindOneofCase.RemoveLogin => RemoveLogin(change.RemoveLogin),
         ChangeAccounts.KindOneofCase.UseToken when draft.Level >= FormatLevel.Fourth => NoteUse(change.UseToken),
         ChangeAccounts.KindOneofCase.UpdatePolicy => PolicyChanges.Update(draft, change.UpdatePolicy),
+        _ when draft.Level >= FormatLevel.Eighth => ApplyToOrigins(change),
+        _ => Refuse.Invalid("the change of users is empty"),
+    };
+
+    private Refusal? ApplyToOrigins(ChangeAccounts change) => change.KindCase switch
+    {
+        ChangeAccounts.KindOneofCase.PutContext => MakerChanges.PutContext(draft, change.PutContext),
+        ChangeAccounts.KindOneofCase.SetMaker => MakerChanges.Set(draft, change.SetMaker),
+        ChangeAccounts.KindOneofCase.EndMaker => MakerChanges.End(draft, change.EndMaker),
+        ChangeAccounts.KindOneofCase.ConfirmAccess => RestoredAccess.Confirm(draft, change.ConfirmAccess),
         _ => Refuse.Invalid("the change of users is empty"),
     };
 
@@ -78,8 +88,11 @@ internal sealed class AccountChanges(Draft draft)
     private Refusal? Add(Login login)
     {
         // Expired tokens stay for a while, so that their users learn why they fail.
-        Keep(Known.WithoutLogins(old =>
-            old.ExpiresMs + (old.Kind == LoginKind.Token ? AccountRules.TokenMs : AccountRules.DayMs) < draft.NowMs));
+        bool IsOld(Login old) =>
+            old.ExpiresMs + (old.Kind == LoginKind.Token ? AccountRules.TokenMs : AccountRules.DayMs) < draft.NowMs;
+        MakerChanges.PassOn(draft, IsOld);
+        MakerChanges.NoteGroups(draft, login);
+        Keep(Known.WithoutLogins(IsOld));
         if (Known.Logins.ContainsKey(login.Id))
             return Refuse.Conflict("another login has this id; try again");
         return (login.Kind == LoginKind.Token ? CheckToken(login) : EndOldestSessions(login))
@@ -106,9 +119,12 @@ internal sealed class AccountChanges(Draft draft)
     private Refusal? NoteUse(string id) => Known.Logins.TryGetValue(id, out var token)
         ? Keep(Known with { Logins = Known.Logins.SetItem(id, new Login(token) { UsedMs = draft.NowMs }) }) : null;
 
-    private Refusal? RemoveLogin(string id) => Known.Logins.ContainsKey(id)
-        ? Keep(Known with { Logins = Known.Logins.Remove(id) })
-        : Refuse.NotFound($"there is no token or session '{id}'");
+    private Refusal? RemoveLogin(string id)
+    {
+        MakerChanges.PassOn(draft, token => token.Id == id && (token.ExpiresMs <= draft.NowMs || token.HasOldAuthority));
+        return Known.Logins.ContainsKey(id) ? Keep(Known with { Logins = Known.Logins.Remove(id) })
+            : Refuse.NotFound($"there is no token or session '{id}'");
+    }
 
     private AccountRecords WithoutSessions(User user) =>
         Known.WithoutLogins(login => login.Kind == LoginKind.Password && login.Name == user.Name);

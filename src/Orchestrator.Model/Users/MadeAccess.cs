@@ -1,68 +1,47 @@
 using Orchestrator.Model.State;
-using Orchestrator.Model.Trust;
 
 namespace Orchestrator.Model.Users;
 
 /// <summary>A token, a context or a Git source that outlasts the login of its maker.</summary>
 /// <param name="MadeBy">The name in audit records.</param>
-/// <param name="Rights">The rights that it uses.</param>
-/// <param name="IsOrphan">True while its maker lacks these rights.</param>
+/// <param name="IsOrphan">True while its maker lacks its rights.</param>
 /// <param name="Finding">The problem that it is as an orphan, with the way to adopt it.</param>
-public sealed record MadeAccess(string MadeBy, Rights Rights, bool IsOrphan, Finding Finding)
+public sealed record MadeAccess(string MadeBy, bool IsOrphan, Finding Finding)
 {
     public const string Subject = "orphan";
 
     public string Warning => $"{Finding.Problem}; {Finding.Remedy}";
 
-    /// <summary>Lists all tokens and contexts that still work.</summary>
-    public static IEnumerable<MadeAccess> In(ClusterState state, long nowMs) =>
-    [
-        .. from login in state.Accounts.Logins.Values
-           where login.Kind == LoginKind.Token && login.ExpiresMs > nowMs
-           select Of(state, login, nowMs),
-        .. from made in state.Access.Administrators.Values
-           where made.ExpiresMs > nowMs
-               && !state.Access.IsRevokedSince(CredentialKind.CredentialAdmin, made.Name, made.CreatedMs)
-           select Of(state, made, nowMs),
-    ];
+    /// <summary>Lists the tokens and contexts that rest because of their makers.</summary>
+    public static IEnumerable<MadeAccess> OrphansIn(ClusterState state, long nowMs) =>
+        new RestingRecords(state, nowMs).Made.Where(made => made.IsOrphan).Select(OfOrphan);
 
-    public static MadeAccess Of(ClusterState state, Login token, long nowMs)
+    /// <summary>The former <c>admin.json</c> files get no finding, because the servers have written new ones.</summary>
+    public static IEnumerable<Finding> FindUnconfirmed(ClusterState state, long nowMs)
     {
-        var maker = token.Maker is null ? token.CreatedBy : AccountRecords.NameOf(token.Maker);
-        var rights = new Rights(token.Grants);
-        var finding = new Finding
-        {
-            Subject = Subject, Part = $"token {token.Id}",
-            Stack = token.Grants.Select(grant => grant.Stack).Distinct().ToList() is [var only] ? only : "",
-            Problem = $"{maker} has made the token {token.Name}, which still works",
-            Remedy = $"run `orc token rotate {token.Id}`, or end it with `orc token rm {token.Id}`",
-        };
-        return new MadeAccess(maker, rights, FindMakersRights(state, token, nowMs)?.Includes(rights) == false, finding);
+        var count = new RestingRecords(state, nowMs).All.Count(each => each.Reason == RestingRecords.AfterRestore
+            && each.Name != $"context:{AccessRecords.ServersAdministrator}");
+        if (count > 0)
+            yield return new Finding
+            {
+                Subject = Subject, Part = "restore",
+                Problem = $"users, groups, tokens or contexts rest ({count}), because {RestingRecords.AfterRestore}",
+                Remedy = "list them with `orc token adopt`, remove those that were revoked, and add --all",
+            };
     }
 
-    // The record of a context names a user and another context in the same way.
-    private static MadeAccess Of(ClusterState state, Administrator made, long nowMs)
+    private static MadeAccess OfOrphan(Login made)
     {
-        var isOfContext = made.CreatedBy == AccessRules.ServersAdministrator
-            || (state.Access.Administrators.ContainsKey(made.CreatedBy)
-                && !state.Accounts.Users.ContainsKey(made.CreatedBy));
-        var maker = isOfContext ? $"context:{made.CreatedBy}" : made.CreatedBy;
-        var finding = new Finding
+        var word = RestingRecords.WordOf(made);
+        var end = made.Kind == LoginKind.Token ? $"orc token rm {made.Id}"
+            : made.Origin.Length > 0 ? $"orc cluster revoke certificate {made.Origin}"
+            : $"orc cluster revoke admin {made.Name}";
+        return new MadeAccess(AccountRecords.NameOf(made.Maker), IsOrphan: true, new Finding
         {
-            Subject = Subject, Part = $"context {made.Name}", Problem = $"{maker} has made a context for {made.Name}",
-            Remedy = $"`orc cluster revoke admin {made.Name}` ends it",
-        };
-        var isOrphan = Maker.FindRights(state, maker, made.CreatedMs, nowMs) is { OwnsCluster: false };
-        return new MadeAccess(maker, Rights.All, isOrphan, finding);
-    }
-
-    private static Rights? FindMakersRights(ClusterState state, Login token, long nowMs)
-    {
-        if (token.Maker is not null)
-            return new Maker(token.Maker, state.Accounts, state.Access, nowMs) is { HasExpired: false } maker
-                ? maker.Rights : Rights.None;
-        // A token that has rotated itself no longer tells who has made it.
-        return token.CreatedBy == AccountRecords.NameOf(token) ? null
-            : Maker.FindRights(state, token.CreatedBy, token.CreatedMs, nowMs);
+            Subject = Subject, Part = $"{word} {made.Id}",
+            Stack = made.Grants.Select(grant => grant.Stack).Distinct().ToList() is [var only] ? only : "",
+            Problem = $"{word} {made.Name} rests, because {RestingRecords.ReasonOf(made)}",
+            Remedy = $"run `orc token adopt {made.Id}`, or end it with `{end}`",
+        });
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -22,7 +21,6 @@ public sealed class LeaverTests
         await cluster.Owner.AskAsync("Accounts/InviteUser", $"'name':'mark',{Owner}");
         await cluster.Owner.AskAsync("Accounts/InviteUser", $"'name':'successor',{Owner}");
         var job = await cluster.AsAsync("owner");
-        await job.AskAsync("Accounts/CreateToken", $"'name':'child',{Owner}");
         var shop = cluster.Shop("x-orc-http: {host: shop.test, port: 80}");
         await job.AskAsync("Api/ApplyCompose", shop);
         await job.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Stack = "shop.try" });
@@ -30,27 +28,66 @@ public sealed class LeaverTests
         var warnings = $"{(await job.AskAsync(method, request))["warnings"]}";
 
         Assert.All(
-            ["token child", "orc user reset successor", "join tokens", "orc preview rm shop.try"],
+            ["orc user reset successor", "join tokens", "orc preview rm shop.try"],
             way => Assert.Contains(way, warnings));
     }
 
-    [Fact]
-    public async Task A_token_of_a_leaver_is_listed_until_somebody_else_rotates_it()
+    [Theory, InlineData("Accounts/RemoveUser", ""), InlineData("Accounts/SetUserRoles", ",'grants':[{'role':1}]")]
+    public async Task A_token_of_a_leaver_rests_until_an_owner_adopts_it(string method, string rest)
     {
         await using var cluster = await TeamCluster.StartAsync();
         var alice = cluster.With((await LoginTests.EnrolAsync(cluster)).Token);
         await cluster.Owner.AskAsync("Accounts/SetUserRoles", $"'name':'alice',{Owner}");
-        var made = await alice.AskAsync("Accounts/CreateToken", $"'name':'nightly',{Owner}");
-        await cluster.Owner.AskAsync("Accounts/RemoveUser", "'name':'alice'");
-        async Task<int> CountAsync() => Regex.Count(
-            $"{await cluster.Owner.AskAsync("Api/Examine", "'quick':true")}"
-            + await cluster.Owner.AskAsync("Accounts/ListLogins"), "alice has made the token nightly");
+        var nightly = await CreateAsync(cluster, alice, "nightly");
+        using var watch = await nightly.OpenAsync("Api/WatchCluster");
 
-        await cluster.With((string)made["token"]!).AskAsync("Accounts/RotateToken", "'name':'nightly'");
-        Assert.Equal(2, await CountAsync());
+        var answer = await cluster.Owner.AskAsync(method, $"'name':'alice'{rest}");
 
-        await cluster.Owner.AskAsync("Accounts/RotateToken", "'name':'nightly'");
-        Assert.Equal(0, await CountAsync());
+        Assert.Contains("token nightly rests", $"{answer["warnings"]}");
+        await Assert.ThrowsAsync<RpcException>(
+            () => watch.ResponseStream.ReadAllAsync(ServerGroup.Deadline).CountAsync(ServerGroup.Deadline).AsTask());
+        var reason = await nightly.RefusedAsync("Accounts/RotateToken", "'name':'nightly'", StatusCode.Unauthenticated);
+        Assert.Contains("orc token adopt", reason);
+        await (await cluster.AsAsync("shop=owner")).RefusedAsync(
+            "Accounts/AdoptAccess", "'all':true", StatusCode.FailedPrecondition);
+        await cluster.Owner.AskAsync("Accounts/AdoptAccess", "'names':['nightly']");
+        await nightly.AskAsync("Accounts/ListUsers");
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_contexts_of_a_revoked_context_rest_except_for_that_of_the_caller(bool isByName)
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var (founder, serial) = await cluster.SignAsync(cluster.Owner, "founder");
+        var (bob, _) = await cluster.SignAsync(founder, "bob");
+        var carol = await cluster.SignAsync(founder, "carol");
+        var link = $"'code':'{(await carol.Caller.AskAsync("Auth/CreateLink"))["code"]}'";
+        var browser = cluster.With((string)(await cluster.Stranger.AskAsync("Auth/RedeemLink", link))["token"]!);
+        JsonCaller[] ofCarol = [carol.Caller, browser, await CreateAsync(cluster, carol.Caller, "nightly")];
+
+        await bob.AskAsync("ClusterAccess/Revoke", isByName ? "'kind':'CREDENTIAL_ADMIN','name':'founder'"
+            : $"'kind':'CREDENTIAL_CERTIFICATE','name':'{serial}'");
+
+        foreach (var caller in ofCarol)
+            await caller.RefusedAsync("Api/ListStacks", "", StatusCode.Unauthenticated);
+        await bob.AskAsync("Accounts/AdoptAccess", "'names':['context:carol']");
+        foreach (var caller in ofCarol)
+            await caller.AskAsync("Api/ListStacks");
+    }
+
+    [Fact]
+    public async Task A_token_that_rotates_itself_keeps_what_it_has_made_until_it_is_revoked()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var job = await cluster.AsAsync("owner");
+        var child = await CreateAsync(cluster, job, "child");
+
+        await job.AskAsync("Accounts/RotateToken", "'name':'ci'");
+        await child.AskAsync("Api/ListStacks");
+
+        var answer = await cluster.Owner.AskAsync("Accounts/RevokeLogin", "'name':'ci'");
+        Assert.Contains("token child rests", $"{answer["warnings"]}");
+        await child.RefusedAsync("Api/ListStacks", "", StatusCode.Unauthenticated);
     }
 
     [Theory, InlineData("Accounts/RemoveUser"), InlineData("Accounts/RevokeLogin")]
@@ -105,4 +142,7 @@ public sealed class LeaverTests
         var end = await Assert.ThrowsAsync<RpcException>(() => reading.WaitAsync(Wait.Limit, ServerGroup.Deadline));
         Assert.NotEqual(StatusCode.Cancelled, end.StatusCode);
     }
+
+    private static async Task<JsonCaller> CreateAsync(TeamCluster cluster, JsonCaller maker, string name) =>
+        cluster.With((string)(await maker.AskAsync("Accounts/CreateToken", $"'name':'{name}',{Owner}"))["token"]!);
 }

@@ -56,7 +56,7 @@ internal static class MethodCases
           Api/StartRun 'project':{'spec':{'name':'shop'}}; Api/RotateSecret 'stack':'shop','name':'none'
           GitSources/DeployFromSource 'stack':'shop'; GitSources/CheckRun 'stack':'shop'
         owner any
-          Accounts/ListAudit; Accounts/RotateToken
+          Accounts/ListAudit; Accounts/RotateToken; Accounts/ListResting; Accounts/AdoptAccess
         owner shop
           Accounts/CreateToken 'name':'t','grants':[{'stack':'shop','role':1}]; Accounts/ListAudit 'stack':'shop'
           Api/RemoveVolume 'name':'shop_data'; Api/SnapshotVolume 'name':'shop_data','node':'none'

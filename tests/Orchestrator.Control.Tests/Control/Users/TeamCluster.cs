@@ -1,7 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Tests.Control.Dispatching;
@@ -46,6 +48,24 @@ internal sealed class TeamCluster(ServerGroup group, FakeRegistry registry) : IA
     {
         var addresses = (server is null ? group.Servers : [server]).Select(s => s.ApiAddress).ToList();
         return new(Own(new ServerChannel(addresses, TrustedAuthorities.Parse(State.Cluster!.CaCertificatePem), token)));
+    }
+
+    /// <summary>Makes a context as <c>orc cluster context create</c> does.</summary>
+    public async Task<(JsonCaller Caller, string Serial)> SignAsync(JsonCaller maker, string name)
+    {
+        var credentials = await SignContextAsync(maker, name);
+        return (new JsonCaller(group.Channel(credentials)), credentials.Certificate.SerialNumber);
+    }
+
+    public static async Task<Credentials> SignContextAsync(JsonCaller maker, string name)
+    {
+        var pending = new PendingCredentials();
+        var request = new SignContextRequest
+        {
+            Name = name, LivesMs = AccountRules.DayMs, CertificateRequest = ByteString.CopyFrom(pending.Request),
+        };
+        var signed = await maker.AskAsync("ClusterAccess/SignContext", request);
+        return pending.Complete((string)signed["certificatePem"]!, (string)signed["caCertificatePem"]!);
     }
 
     public async Task EnableWebAsync(params string[] proxies)

@@ -1,6 +1,5 @@
 using CsCheck;
 using Orchestrator.Model;
-using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
@@ -8,8 +7,8 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Policies;
 
-/// <summary>Four makers each have a token and a source for "shop". The test keeps its own list of who still has the
-/// rights for these.</summary>
+/// <summary>Four makers each have a token and a source for "shop". The test keeps its own lists of who has lost the
+/// rights for these, and of who has only expired.</summary>
 public sealed class OrphanTests
 {
     private const long DayMs = 86_400_000;
@@ -19,7 +18,7 @@ public sealed class OrphanTests
     private static readonly Grant Owner = GrantText.Parse("shop=owner"), Viewer = GrantText.Parse("shop=viewer");
 
     private readonly FakeCluster _cluster = new FakeCluster();
-    private readonly HashSet<string> _able = [User, Member, Context, Job];
+    private readonly HashSet<string> _able = [User, Member, Context, Job], _expired = [];
     private bool _isReplaced, _hasProvider = true, _isGroupOwner = true;
 
     [Fact]
@@ -32,37 +31,11 @@ public sealed class OrphanTests
             {
                 story.Take(step);
                 var orphans = Orphans.In(story._cluster.State, story._cluster.NowMs).Select(made => made.MadeBy);
-                var expected = makers.Except(story._able).SelectMany(name => new[] { name, name });
+                var ofTokens = makers.Except(story._able);
+                var expected = ofTokens.Concat(ofTokens.Union(story._expired));
                 Assert.Equal(expected.Order(), orphans.Order());
             }
         });
-
-    [Theory]
-    [InlineData("ann", false), InlineData("gone", true), InlineData("token:gone", true), InlineData("token:job", false)]
-    [InlineData("token:old", false), InlineData("context:uli", false), InlineData("oidc:kim", false)]
-    public void A_token_of_an_earlier_release_is_judged_by_the_name_of_its_maker(string maker, bool isOrphan)
-    {
-        Begin();
-        var token = new Login { Name = "old", CreatedBy = maker, CreatedMs = _cluster.NowMs, Grants = { Owner } };
-
-        Assert.Equal(isOrphan, MadeAccess.Of(_cluster.State, token, _cluster.NowMs).IsOrphan);
-    }
-
-    [Fact]
-    public void A_context_is_an_orphan_when_its_maker_no_longer_owns_the_cluster()
-    {
-        var person = new Administrator { Name = "bob", CreatedBy = User, ExpiresMs = _cluster.NowMs + DayMs };
-        Change(new ChangeAccounts { AddUser = new User { Name = User, Grants = { GrantText.Parse("owner") } } });
-        _cluster.Do(new Operation { ChangeAccess = new ChangeAccess { PutAdministrator = person } });
-        Assert.Empty(Orphans.Findings(_cluster.State, _cluster.NowMs));
-
-        Change(new ChangeAccounts { RemoveUser = User });
-
-        Assert.Contains("revoke admin bob", Assert.Single(Orphans.Findings(_cluster.State, _cluster.NowMs)).Remedy);
-        var examined = new ExamineResponse { Findings = { Orphans.Findings(_cluster.State, _cluster.NowMs) } };
-        Reminders.MoveToQuestions(examined, _cluster.State, _cluster.NowMs);
-        Assert.Equal((0, 1), (examined.Findings.Count, examined.Questions.Count));
-    }
 
     private List<string> Begin()
     {
@@ -141,6 +114,8 @@ public sealed class OrphanTests
 
     private void Revoke()
     {
+        if (_expired.Contains(Job))
+            return;
         _cluster.Propose(new Operation { ChangeAccounts = new ChangeAccounts { RemoveLogin = "job" } });
         Note(Job, false);
     }
@@ -148,8 +123,9 @@ public sealed class OrphanTests
     private void Wait(long ms, params string[] ended)
     {
         _cluster.Sleep(ms);
-        _able.ExceptWith(ended);
-        Note(Job, _able.Contains(Job) && _cluster.State.Accounts.Logins["job"].ExpiresMs > _cluster.NowMs);
+        _expired.UnionWith(ended);
+        if (_cluster.State.Accounts.Logins.GetValueOrDefault("job")?.ExpiresMs <= _cluster.NowMs)
+            _expired.Add(Job);
     }
 
     private void Note(string maker, bool isAble) => _ = isAble ? _able.Add(maker) : _able.Remove(maker);

@@ -1,0 +1,53 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Users;
+
+/// <summary>No backup knows the revocations that came after it. So all access of a restored cluster rests until an
+/// owner confirms it, and sessions and join tokens end.</summary>
+public static class RestoredAccess
+{
+    /// <param name="nowMs">The time of the restore.</param>
+    /// <param name="laterFilesEndMs">The earliest end of an <c>admin.json</c> that a server writes from now on.</param>
+    /// <param name="ownSerial">The serial number in the <c>admin.json</c> that the server's machine still has, or null.
+    /// A server replaces a revoked file, so that one goes on working.</param>
+    public static ClusterState Suspend(ClusterState state, long nowMs, long laterFilesEndMs, string? ownSerial)
+    {
+        var (snapshot, accounts) = (state.ToSnapshot(), state.Accounts);
+        var former = new Login
+        {
+            Id = ContextRecords.SharedIdOf(AccessRecords.ServersAdministrator), Kind = LoginKind.Context,
+            Name = AccessRecords.ServersAdministrator, Grants = { Rights.All.Grants }, CreatedMs = nowMs,
+            ExpiresMs = laterFilesEndMs,
+        };
+        accounts = accounts.WithoutLogins(login => login.Kind != LoginKind.Token)
+            .WithMade(accounts.Made.Append(former).Select(made => new Login(made) { IsUnconfirmed = true }))
+            .WithMade(ownSerial is null ? [] : [new Login(former) { Id = SerialNumbers.LineageOf(ownSerial) }]);
+        snapshot.Accounts = accounts.ToSnapshot()!.Clone();
+        foreach (var user in snapshot.Accounts.Users)
+            user.IsUnconfirmed = true;
+        foreach (var group in snapshot.Accounts.Groups)
+            group.IsUnconfirmed = true;
+        snapshot.IssuedTokens.Clear();
+        snapshot.RegistryUsers.Clear();
+        snapshot.RegistryUsers.Add(
+            state.Registry.Users.Values.Select(user => new RegistryUser(user) { IsUnconfirmed = true }));
+        return ClusterState.FromSnapshot(snapshot);
+    }
+
+    internal static Refusal? Confirm(Draft draft, ConfirmAccess confirm)
+    {
+        var accounts = draft.Accounts.WithMade(draft.Accounts.Made.Where(made => confirm.Ids.Contains(made.Id))
+            .Select(made => new Login(made) { IsUnconfirmed = false }));
+        foreach (var user in accounts.Users.Values.Where(user => confirm.Users.Contains(user.Name)))
+            accounts = accounts.With(new User(user) { IsUnconfirmed = false });
+        var groups = accounts.Groups.Values.Where(group => confirm.Groups.Contains(group.Name))
+            .Select(group => KeyValuePair.Create(group.Name, new Grantee(group) { IsUnconfirmed = false }));
+        draft.Accounts = accounts with { Groups = accounts.Groups.SetItems(groups) };
+        foreach (var user in draft.Registry.Users.Values.Where(user => confirm.RegistryUsers.Contains(user.Name)))
+            draft.Put(draft.Registry with
+            {
+                Users = draft.Registry.Users.SetItem(user.Name, new RegistryUser(user) { IsUnconfirmed = false }),
+            });
+        return null;
+    }
+}
