@@ -9,18 +9,20 @@ public sealed class EndedNameTests
 {
     private const string Marker = "zq9x", Shop = "'stack':'shop'";
 
-    [Fact]
-    public async Task A_new_role_warns_of_what_a_removed_stack_has_left_until_the_name_ends()
+    [Theory]
+    [InlineData("Accounts/CreateToken"), InlineData("Accounts/InviteUser"), InlineData("Accounts/SetGroupRoles")]
+    public async Task A_new_role_on_what_a_removed_stack_has_left_is_a_risk_until_the_name_ends(string method)
     {
         await using var cluster = await TeamCluster.StartAsync();
         var first = await LeaveAsync(cluster);
         const string Role = "'name':'next','grants':[{'stack':'shop','role':3}]";
 
-        var warnings = $"{(await cluster.Owner.AskAsync("Accounts/CreateToken", Role))["warnings"]}";
+        var risk = await cluster.Owner.RefusedAsync(method, Role, StatusCode.FailedPrecondition);
+        await cluster.Owner.AskAsync(method, $"{Role.Replace("next", "same")},'accept':['used-name']");
         await cluster.Owner.AskAsync("Api/EndStackName", Shop);
 
-        Assert.Matches($"roles of tokens: {Marker}.*orc stack end shop", warnings);
-        Assert.Empty((await cluster.Owner.AskAsync("Accounts/InviteUser", Role))["warnings"]!.AsArray());
+        Assert.Matches($"roles of tokens: {Marker}.*orc stack end shop.*--accept", risk);
+        await cluster.Owner.AskAsync(method, Role);
         await first.RefusedAsync("Api/ListStacks", "", StatusCode.Unauthenticated);
     }
 
