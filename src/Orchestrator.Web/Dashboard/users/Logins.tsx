@@ -6,12 +6,13 @@ import { Action, Outcome } from "../ui/Action";
 import { Copyable } from "../ui/Copyable";
 import { NumberField, TextField } from "../ui/fields";
 import { formatGrants, formatTime } from "../ui/format";
-import { Loaded } from "../ui/Loaded";
+import { Loaded, Warnings } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { Ago, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
 import { GrantFields } from "./GrantFields";
 import { readGrants, toRoleFlags } from "./grants";
+import { warnOf } from "./Resting";
 
 type Login = Message<"Login">;
 
@@ -47,6 +48,7 @@ export function Logins() {
         <Loaded result={result}>
           {({ logins }) => (
             <>
+              <Warnings texts={logins.map((login) => login.orphanWarning).filter(Boolean)} />
               <Table rows={logins.filter(isToken)} columns={tokenColumns} keyOf={keyOf} empty="You manage no token." />
               {logins.some(isToken) && <p class="foot muted">The last use is recorded once an hour.</p>}
             </>
@@ -69,7 +71,7 @@ export function Logins() {
   );
 }
 
-function reveal({ token, login, servers }: Message<"IssuedLogin">): Outcome {
+function reveal({ token, login, servers, warnings }: Message<"IssuedLogin">): Outcome {
   return new Outcome(
     `The token ${login?.name}`,
     <>
@@ -78,6 +80,7 @@ function reveal({ token, login, servers }: Message<"IssuedLogin">): Outcome {
       <small>
         <Prose text={`A job needs it in \`ORC_API_TOKEN\`, and \`ORC_SERVERS=${servers.join(",")}\`.`} />
       </small>
+      <Warnings texts={warnings} />
     </>,
   );
 }
@@ -138,9 +141,10 @@ function LoginActions({ login }: { login: Login }) {
         confirmName={name}
         title={isToken(login) ? `Revoke the token ${name}?` : `Revoke this session of ${name}?`}
         command={() => ["token", "rm", id]}
-        run={() => callApi("Accounts/RevokeLogin", { name: id })}
+        run={() => callApi("Accounts/RevokeLogin", { name: id }).then((answer) => warnOf(`${name} is revoked`, answer))}
       >
         <p>It is refused from now on, and its open shells and logs end.</p>
+        {isToken(login) && <p>Tokens and contexts that it has made rest until an owner adopts them.</p>}
       </Action>
     </>
   );

@@ -13,6 +13,7 @@ import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
 import { linkToInvitation } from "./arrival";
 import { GrantFields } from "./GrantFields";
 import { readGrants, toRoleFlags } from "./grants";
+import { warnOf } from "./Resting";
 
 type Grantee = Message<"Grantee">;
 
@@ -108,16 +109,12 @@ async function setRoles(kind: "users" | "groups", name: string, seen: Grantee["g
   if (present !== formatGrants(seen))
     throw new Error(`${name} has other roles than this dialog began with; close it, and press "Set roles"`);
   const request = { name, grants: readGrants(values) };
-  if (kind === "groups") return callApi("Accounts/SetGroupRoles", request);
-  const { warnings } = await callApi("Accounts/SetUserRoles", request);
-  return warnings.length > 0 && new Outcome(`${name} has the new roles`, <Warnings texts={warnings} />);
+  const method = kind === "groups" ? "Accounts/SetGroupRoles" : "Accounts/SetUserRoles";
+  return warnOf(`${name} has the new roles`, await callApi(method, request));
 }
 
 function UserActions({ user: { name, grants } }: { user: Grantee }) {
-  const remove = async () => {
-    const { warnings } = await callApi("Accounts/RemoveUser", { name });
-    return warnings.length > 0 && new Outcome(`${name} is removed`, <Warnings texts={warnings} />);
-  };
+  const remove = async () => warnOf(`${name} is removed`, await callApi("Accounts/RemoveUser", { name }));
   return (
     <>
       <Action
@@ -146,7 +143,7 @@ function UserActions({ user: { name, grants } }: { user: Grantee }) {
         command={() => ["user", "rm", name]}
         run={remove}
       >
-        <p>The user's roles, password and sessions are lost. Tokens that the user has made stay valid.</p>
+        <p>The user's roles, password and sessions are lost. Tokens that the user has made rest until adopted.</p>
       </Action>
     </>
   );
@@ -187,7 +184,7 @@ function GroupActions({ group: { name, grants } }: { group: Grantee }) {
         confirmName={name}
         title={`Remove the group ${name}?`}
         command={() => ["user", "group", "rm", name]}
-        run={() => callApi("Accounts/SetGroupRoles", { name })}
+        run={async () => warnOf(`${name} is removed`, await callApi("Accounts/SetGroupRoles", { name }))}
       >
         <p>Its members lose {formatGrants(grants)} at once.</p>
       </Action>
