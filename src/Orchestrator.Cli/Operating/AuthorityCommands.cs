@@ -16,8 +16,8 @@ internal static class AuthorityCommands
         + "from an earlier one";
 
     private const string Logins =
-        "tokens and logins keep their rights, but after `finish`, orc needs the new CA for them; then rotate or remove "
-        + "each token of `orc token ls`, and give people the new fingerprint for `orc auth login --fingerprint`";
+        "`finish` ends all tokens, sessions and invitations; then rotate each token of `orc token ls` that is still "
+        + "needed, and give people the new fingerprint for `orc auth login --fingerprint`";
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30), s_pause = TimeSpan.FromMilliseconds(200);
 
@@ -49,7 +49,7 @@ internal static class AuthorityCommands
     {
         var force = Flag.Switch("--force", "lock out the nodes and administrators that do not have the new CA");
         return shell.On(
-            new Command("finish", "Switch to the new CA, and refuse all certificates and join tokens of the old one")
+            new Command("finish", "Switch to the new CA, and refuse all certificates and tokens of the old one")
             {
                 force,
             },

@@ -21,9 +21,9 @@ internal static class AuthorityChanges
             Switch(draft, next, change);
         else
             Finish(next);
-        // A browser must not keep the rights of a context file that the new CA has locked out.
         if (next.Rotation is null)
-            draft.Accounts = draft.Accounts.WithoutLogins(login => login.Kind == LoginKind.Context);
+            draft.Accounts = draft.Level >= FormatLevel.Eighth ? EndLogins(draft.Accounts, draft.NowMs)
+                : draft.Accounts.WithoutLogins(login => login.Kind == LoginKind.Context);
         draft.Put(next);
         return null;
     }
@@ -64,6 +64,16 @@ internal static class AuthorityChanges
     {
         cluster.Rotation = null;
         OutdateBackup(cluster);
+    }
+
+    // Whoever had the old key could make logins and invitations. A token keeps its record, so that it can be rotated.
+    private static AccountRecords EndLogins(AccountRecords accounts, long nowMs)
+    {
+        foreach (var user in accounts.Users.Values.Where(user => user.InvitedUntilMs > nowMs))
+            accounts = accounts.With(new User(user) { InvitedUntilMs = nowMs });
+        return accounts.WithoutLogins(login => login.Kind is not (LoginKind.Token or LoginKind.Git)).WithMade(
+            accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token)
+                .Select(token => new Login(token) { HasOldAuthority = true }));
     }
 
     private static bool HasPermanentToken(Cluster cluster, CredentialKind joins) =>

@@ -3,6 +3,7 @@ using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Tests.Control.Dispatching;
+using Orchestrator.Tests.Control.Users;
 using Orchestrator.Transport;
 using Xunit;
 
@@ -47,6 +48,26 @@ public sealed class AuthorityRotationTests
             var call = await RawCalls.CallAsync(group.Channel(admin.Identity.Current, server), Method("ListStacks"));
             Assert.Equal(StatusCode.OK, call.StatusCode);
         }
+    }
+
+    [Fact]
+    public async Task The_end_of_the_old_CA_ends_tokens_sessions_and_invitations()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var (token, admin) = (await cluster.CreateTokenAsync("owner"), new Administrator(cluster.Group));
+        var (session, _) = await LoginTests.EnrolAsync(cluster);
+        var invitation = (await cluster.Owner.AskAsync("Accounts/InviteUser", "'name':'sam'"))["invitation"];
+
+        for (var step = 0; step < 3; step++)
+            await admin.AdvanceAsync();
+
+        const StatusCode Refused = StatusCode.Unauthenticated;
+        Assert.Contains("orc token rotate", await cluster.With(token).RefusedAsync("Api/ListStacks", "", Refused));
+        await cluster.With(session).RefusedAsync("Api/ListStacks", "", Refused);
+        await cluster.Stranger.RefusedAsync("Auth/ReadInvitation", $"'invitation':'{invitation}'", Refused);
+        var owner = new JsonCaller(cluster.Group.Channel(admin.Identity.Current));
+        var rotated = await owner.AskAsync("Accounts/RotateToken", "'name':'ci'");
+        await cluster.With($"{rotated["token"]}").AskAsync("Api/ListStacks");
     }
 
     [Fact]
