@@ -114,6 +114,8 @@ internal sealed class SetupCommands
         session.Contexts.Save(saved, context);
         session.Out.WriteLine($"the cluster is ready, and orc uses it as the context {saved}");
         if (request.Restore is not null)
+            session.Out.WriteLine("its tokens, contexts and users rest until you confirm them with `orc token adopt`");
+        if (request.Restore is not null)
             session.Out.WriteLine("add its other machines with `orc node add`, and then run `orc cluster restore`");
         SavedContextCommands.WarnOfVariable(session);
         return ExitCode.Done;

@@ -414,6 +414,7 @@ public sealed class ControlServer : IAsyncDisposable
                 "If its workers do not know this address, stop their agents, and start each one with:",
                 $"  orcd agent --join {ApiAddress}",
             },
+        "Tokens, contexts and users rest until you confirm them. `orc token adopt` on this machine lists them.",
     ];
 
     private string[] JoinLines(Cluster cluster) =>

@@ -1,11 +1,13 @@
 using Orchestrator.Control.Backups;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Trust;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;
@@ -32,7 +34,7 @@ internal static class Restoring
             throw new ServerStartException($"{options.File}: {obstacle}");
         var cluster = backup.State.Cluster!.Clone();
         await RefuseIfOneRunsAsync(cluster, settings, options.Kind, cancellation);
-        var state = Begin(backup.State, nowMs);
+        var state = SuspendAccess(Begin(backup.State, nowMs), directory, nowMs);
         if (options.Kind != RestoreKind.Servers)
             state = new RecoveryStart(restored, options, nowMs).From(state);
         using (var output = new AtomicFile(directory.RestoredSnapshot))
@@ -85,6 +87,26 @@ internal static class Restoring
         return ClusterState.FromSnapshot(snapshot);
     }
 
+    private static ClusterState SuspendAccess(ClusterState state, ServerDirectory directory, long nowMs)
+    {
+        // Certificates count in whole seconds.
+        var endMs = nowMs - (nowMs % TimeSpan.MillisecondsPerSecond) + (long)CertificateLife.Whole.TotalMilliseconds;
+        var own = directory.LoadAdminContext()?.Admin.Certificate.SerialNumber;
+        return RestoredAccess.Suspend(state, nowMs, endMs, own);
+    }
+
+    // The former token may have been replaced after the backup, because somebody else knew it.
+    private static void ReplaceJoinTokens(Cluster cluster, long nowMs)
+    {
+        using var authority = CertificateAuthority.Of(cluster, Role.Server).Certificate;
+        var (server, agent) = (JoinToken.Create(Role.Server, authority), JoinToken.Create(Role.Agent, authority));
+        if (cluster.ServerToken.Length > 0)
+            (cluster.ServerToken, cluster.ServerTokenHash) = (server.ToString(), TokenCheck.Hash(server));
+        if (cluster.AgentToken.Length > 0)
+            (cluster.AgentToken, cluster.AgentTokenHash) = (agent.ToString(), TokenCheck.Hash(agent));
+        (cluster.ServerTokenMs, cluster.AgentTokenMs) = (nowMs, nowMs);
+    }
+
     // An apply may have moved the end of a preview since the backup, and the end deletes its data.
     private static Stack PostponeEnd(Stack stack, long nowMs) => stack.Preview is null ? stack : new Stack(stack)
     {
@@ -94,6 +116,7 @@ internal static class Restoring
     private static Cluster SuccessorOf(Cluster cluster, long nowMs)
     {
         var next = new Cluster(cluster) { RestoreId = JoiningEndpoint.NewId(), IsDrill = false };
+        ReplaceJoinTokens(next, nowMs);
         next.Ancestors.Add(new Ancestor { Id = BackupNames.IdOf(cluster), UntilMs = nowMs });
         if (next.Ancestors.Count > AncestorLimit)
             next.Ancestors.RemoveAt(0);

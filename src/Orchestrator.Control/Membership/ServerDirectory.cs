@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
@@ -53,6 +54,22 @@ internal sealed class ServerDirectory : IDisposable
     /// then, because its data belongs to the old one.
     /// </summary>
     public bool HasLostIdentity => !HasIdentity && DataCheck.IsUsed(Store);
+
+    /// <summary>Returns null if the administrator's context file is missing or invalid.</summary>
+    public (IReadOnlyList<string> Servers, Credentials Admin)? LoadAdminContext()
+    {
+        try
+        {
+            if (!File.Exists(AdminContext))
+                return null;
+            var context = Transport.AdminContext.Load(AdminContext);
+            return (context.Servers, context.ToCredentials());
+        }
+        catch (Exception e) when (e is InvalidDataException or CryptographicException)
+        {
+            return null;
+        }
+    }
 
     /// <exception cref="ServerStartException">The identity files are damaged.</exception>
     public Identity LoadIdentity()

@@ -1,8 +1,8 @@
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
@@ -82,38 +82,36 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
     private void RenewContext(Cluster cluster)
     {
         IReadOnlyList<string> servers = [settings.ApiAddress, .. cluster.Servers.Select(s => s.ApiAddress).Where(a => a != settings.ApiAddress)];
-        var known = LoadContext();
+        var known = directory.LoadAdminContext();
         var kept = known is { Admin: { } credentials } && IsOfThisCluster(credentials)
             && !IsDue(credentials, cluster, 0.5) && !IsRevoked(credentials) ? credentials : null;
         if (kept is not null && known!.Value.Servers.SequenceEqual(servers))
             return;
-        var admin = kept ?? Issue(cluster, Role.Admin, AccessRules.ServersAdministrator);
+        var admin = kept ?? IssueContext(cluster);
         AdminContext.Of(admin, servers).Save(directory.AdminContext);
     }
 
-    private Credentials Issue(Cluster cluster, Role role, string id, string renewed = "") =>
+    // Its end tells a file from those before a restore, so a clock that is behind must not lock root out.
+    private Credentials IssueContext(Cluster cluster)
+    {
+        var (state, now) = (store.State, time.GetUtcNow());
+        var least = DateTimeOffset.FromUnixTimeMilliseconds(state.Accounts.FindFormerAdminFiles()?.ExpiresMs ?? 0);
+        var mark = state.Access.MarkOf(CredentialKind.CredentialAdmin, AccessRules.ServersAdministrator);
+        return CertificateAuthority.Of(cluster, Role.Admin).Issue(
+            Role.Admin, AccessRules.ServersAdministrator, now, least - now > CertificateLife.Whole ? least - now : null,
+            mark);
+    }
+
+    private Credentials Issue(Cluster cluster, Role role, string id, string renewed) =>
         CertificateAuthority.Of(cluster, role).Issue(
             role, id, time.GetUtcNow(), null, store.State.Access.MarkOf(RevocationCheck.KindOf(role), id), renewed);
 
-    private bool IsRevoked(Credentials credentials) => RevocationCheck.Find(
-        store.State.Access, RevocationCheck.Describe(credentials.Role, credentials.Id, credentials.Certificate))
-        is not null;
-
-    // Reads the administrator's context file. Returns null if the file is missing or invalid, so that it is written
-    // again.
-    private (IReadOnlyList<string> Servers, Credentials Admin)? LoadContext()
+    private bool IsRevoked(Credentials credentials)
     {
-        try
-        {
-            if (!File.Exists(directory.AdminContext))
-                return null;
-            var context = AdminContext.Load(directory.AdminContext);
-            return (context.Servers, context.ToCredentials());
-        }
-        catch (Exception e) when (e is InvalidDataException or CryptographicException)
-        {
-            return null;
-        }
+        var (state, held) =
+            (store.State, RevocationCheck.Describe(credentials.Role, credentials.Id, credentials.Certificate));
+        return RevocationCheck.Find(state.Access, held) is not null
+            || RevocationCheck.FindRest(state.Accounts, held) is not null;
     }
 
     // Returns whether the context file belongs to this cluster. It may come from an earlier cluster on this machine.

@@ -96,7 +96,8 @@ internal sealed class ServerGroup : IAsyncDisposable
         return leader!;
     }
 
-    public ServerChannel Channel(Role role, string id = "someone", params ControlServer[] servers) => Channel(Credentials(role, id), servers);
+    public ServerChannel Channel(Role role, string? id = null, params ControlServer[] servers) =>
+        Channel(Credentials(role, id), servers);
 
     public ServerChannel Channel(Credentials credentials, params ControlServer[] servers)
     {
@@ -105,7 +106,12 @@ internal sealed class ServerGroup : IAsyncDisposable
         return channel;
     }
 
-    public Credentials Credentials(Role role, string id = "someone") => Authority.Issue(role, id, DateTimeOffset.UtcNow);
+    public Credentials Credentials(Role role, string? id = null) =>
+        Authority.Issue(role, id ?? UsualId(role), DateTimeOffset.UtcNow);
+
+    // A restored cluster refuses personal contexts of which it has no record.
+    private string UsualId(Role role) =>
+        role == Role.Admin && _servers[0].Store.State.Cluster!.RestoreId.Length > 0 ? "admin" : "someone";
 
     public async ValueTask DisposeAsync()
     {

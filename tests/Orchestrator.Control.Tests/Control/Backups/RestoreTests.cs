@@ -13,7 +13,7 @@ namespace Orchestrator.Tests.Control.Backups;
 [AfterGate]
 public sealed class RestoreTests
 {
-    private const string Password = "correct horse";
+    internal const string Password = "correct horse";
 
     [Fact]
     public async Task A_new_server_continues_the_cluster_of_a_backup()
@@ -134,7 +134,7 @@ public sealed class RestoreTests
         return unknown;
     }
 
-    private static async Task<string> BackUpAsync(ServerGroup group, Orchestrator.Model.Api.ApiClient admin)
+    internal static async Task<string> BackUpAsync(ServerGroup group, Orchestrator.Model.Api.ApiClient admin)
     {
         var path = group.Options().DataDirectory + ".backup";
         var request = new BackupClusterRequest { Password = Password };
