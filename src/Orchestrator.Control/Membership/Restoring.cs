@@ -4,6 +4,7 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
@@ -37,6 +38,7 @@ internal static class Restoring
         var state = SuspendAccess(Begin(backup.State, nowMs), directory, nowMs);
         if (options.Kind != RestoreKind.Servers)
             state = new RecoveryStart(restored, options, nowMs).From(state);
+        state = WayOut.AfterRestore(state);
         using (var output = new AtomicFile(directory.RestoredSnapshot))
         {
             SnapshotFormat.Write(output.Content, state, (long)state.Revision, (long)state.Term);

@@ -52,7 +52,8 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         CheckConfigs(preview.Spec);
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
-        _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data, IsTrusted);
+        _data.PortsClosed = !Openings.OpensPorts(state.Accounts, stack);
+        CloseWayOut(preview.Spec, parent);
         foreach (var (written, own) in preview.Hosts)
             _data.ParentHosts[own] = written;
         _warnings.AddRange([.. preview.Notes, .. grant.Warnings, .. DataPorts.Warnings(preview.Spec, _data)]);
@@ -83,6 +84,16 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         Stack = stack, Parent = PreviewNames.RootOf(stack), HasData = _data.Volumes.Count > 0,
         Addresses = { PreviewAddresses.Of(spec, _data) }, Rewrites = { _rewrites },
     };
+
+    private void CloseWayOut(StackSpec spec, StackSpec? parent)
+    {
+        var hasData = _data.Volumes.Count > 0;
+        if (IsTrusted)
+            _warnings.AddRange(WayOut.Notes(state.Accounts, spec, parent, hasData));
+        // Servers of the last release close a preview without data only for this key.
+        if (state.FormatLevel < FormatLevel.Eighth && !WayOut.IsOpen(state.Accounts, spec, parent, hasData))
+            (spec.Preview ??= new PreviewSettings()).Outside = false;
+    }
 
     // The permits would not refuse this, because the cluster's owner needs none.
     private void CheckConfigs(StackSpec spec)

@@ -4,7 +4,6 @@ using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Sources;
 
 namespace Orchestrator.Control.Sources;
@@ -29,7 +28,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
             caller.Actor.Call?.Stack = source.Settings.Stack;
         await CommitAsync(new ChangeSource { Add = source }, secrets, caller, stop);
         var status = lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
-        return new SourceStatus(status) { Warnings = { WarnOfPreviews(new GitSettings(), source, caller) } };
+        return new SourceStatus(status) { Warnings = { WarnOfForks(new GitSettings(), source.Settings) } };
     }
 
     public async Task<SourceStatus> UpdateAsync(SourceRequest request, Caller caller, CancellationToken stop)
@@ -50,7 +49,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
         await ConfigureAsync(source, secrets, request, stop);
         await CommitAsync(new ChangeSource { Edit = source }, secrets, caller, stop);
         var status = lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
-        return new SourceStatus(status) { Warnings = { WarnOfPreviews(known.Settings, source, caller) } };
+        return new SourceStatus(status) { Warnings = { WarnOfForks(known.Settings, source.Settings) } };
     }
 
     public async Task<RotateSourceKeyResponse> RotateAsync(
@@ -90,18 +89,11 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
         return lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
     }
 
-    private IEnumerable<string> WarnOfPreviews(GitSettings before, GitSource source, Caller caller)
+    private static IEnumerable<string> WarnOfForks(GitSettings before, GitSettings settings)
     {
-        var (state, settings) = (lookup.State, source.Settings);
         if (settings.PreviewsForks && !before.PreviewsForks)
             yield return "previews of forks are experimental: they run a stranger's code on your workers, and are no "
                 + "wall against an attacker; for a public repository, use a cluster without production";
-        if (before.Previews || !settings.Previews)
-            yield break;
-        var parents = SourceAccess.StacksOf(state.Sources.GetValueOrDefault(source.Name, source))
-            .Where(caller.Rights.SeesValues).Select(state.Stacks.GetValueOrDefault).OfType<Stack>();
-        foreach (var warning in parents.SelectMany(parent => SharedAddresses.WarnOfParent(parent.Spec)))
-            yield return warning;
     }
 
     private async Task ConfigureAsync(GitSource source, GitSecrets secrets, SourceRequest request,

@@ -50,8 +50,7 @@ public static class ChangeFindings
         StackChange stack, ClusterState after, ILookup<string, WrittenData> records, ChangeFacts facts)
     {
         if (PreviewNames.IsPreview(stack.Name))
-            return ChangeFinding.NotesOf(FindingKind.ProjectFiles, facts.Edits.SelectMany(edits => edits.Stuck))
-                .Concat(SharedAddresses.Of(stack, after));
+            return ChangeFinding.NotesOf(FindingKind.ProjectFiles, facts.Edits.SelectMany(edits => edits.Stuck));
         return
         [
             .. new MountChecks(stack, records, facts).Find(), .. new WriterChecks(stack, after, records, facts).Find(),

@@ -33,7 +33,7 @@ public static class OpenQuestions
         let shown = OfSharedPath(state, service, question)
             ?? OfUnsetVariable(stack, question)
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, service, question, nowMs)
-            ?? OfEmptyMount(state, service, question, nowMs) ?? OfSharedAddress(state, stack, question)
+            ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
             ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
@@ -58,17 +58,6 @@ public static class OpenQuestions
             Problem = $"{service.Id} and {other.Id} both write to {MountedData.Describe(question.Subject)}",
             Remedy = DatabasePaths.AreWrittenBy(service.Spec) ? "mount other data"
                 : $"mount other data, or add x-orc-volume-overlap to {service.Id} if they can share their files",
-        };
-    }
-
-    private static Finding? OfSharedAddress(ClusterState state, Stack stack, OpenQuestion question)
-    {
-        if (question.Kind != FindingKind.SharedAddress.Name
-            || !SharedAddresses.Find(state, stack.Name).Contains(question.Subject))
-            return null;
-        return new Finding
-        {
-            Problem = SharedAddresses.Describe(stack.Name, question.Subject), Remedy = SharedAddresses.Remedy,
         };
     }
 

@@ -2,15 +2,16 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Endpoints;
 
-/// <summary>Adds to an endpoint what follows from the record of its preview.</summary>
+/// <summary>Adds to an endpoint what follows from the record of its preview, or from a drill.</summary>
 internal static class PreviewEndpoints
 {
     public static void Adapt(ClusterState state, ServiceEndpoint endpoint, ServiceSpec spec)
     {
-        if (state.Stacks.GetValueOrDefault(endpoint.Stack)?.PreviewData is not { } data)
-            return;
-        if (data.PortsClosed)
+        var data = state.Stacks.GetValueOrDefault(endpoint.Stack)?.PreviewData;
+        if (data?.PortsClosed == true || state.DrillClosesPorts(endpoint.Stack))
             ClosePorts(endpoint);
+        if (data is null)
+            return;
         // The preview of an earlier release has no record of its hosts, but has its routes in the parent's order.
         var parent = state.Services.GetValueOrDefault(ServiceIds.Of(PreviewNames.RootOf(endpoint.Stack), spec.Name));
         foreach (var (index, route) in spec.Http.Index())

@@ -112,10 +112,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "other-directory", RiskKind.OtherProject,
         "A similar file from another directory of the same name removes a service, or gives it another program.");
 
-    public static readonly FindingKind SharedAddress = Question(
-        "shared-address", RiskKind.SharedAddress,
-        "A preview with a way out has a variable of its parent that holds an outside address.");
-
     public static readonly FindingKind UnmetConstraint = Question(
         "unmet-constraint", RiskKind.UnmetConstraint,
         "A global service stops on all nodes, because none meets its new constraints.");

@@ -5,10 +5,9 @@ namespace Orchestrator.Model.Policies;
 /// <summary>The permits by which the owner of a stack gives something to its previews.</summary>
 public static class DataPermits
 {
-    public const string Data = "preview:data", Outside = "preview:outside", SecretKind = "preview-secret";
+    public const string Data = "preview:data", Outside = Openings.OutsidePermit, SecretKind = "preview-secret";
 
-    /// <summary>Opens the published ports of previews with data.</summary>
-    public const string Ports = "preview:ports";
+    public const string Ports = Openings.PortsPermit;
 
     /// <summary>Returns whether the change gives away only what the stack has, so that its own owner may make it.
     /// </summary>

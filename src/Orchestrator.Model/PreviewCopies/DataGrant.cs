@@ -36,7 +36,7 @@ public sealed record DataGrant(IReadOnlyList<PreviewVolume> Volumes, IReadOnlyLi
             CleaningJobs.Drop(spec);
         var job = CleaningJobs.Find(spec)?.Name ?? "";
         // A port in host mode opens with its replica, so it could wait neither for the job nor for a permit.
-        foreach (var port in spec.Services.SelectMany(service => service.Ports).Where(_ => Volumes.Count > 0))
+        foreach (var port in spec.Services.SelectMany(service => service.Ports))
             port.Mode = PortMode.Ingress;
         return new PreviewData { Volumes = { Volumes }, Clean = job };
     }

@@ -1,15 +1,10 @@
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.PreviewCopies;
 
-/// <summary>A published port has no password, so a preview with copied data or a stranger's code opens it only
-/// with a permit.</summary>
+/// <summary>A published port has no password, so a preview opens it only with a permit.</summary>
 public static class DataPorts
 {
-    public static bool AreClosed(AccountRecords accounts, string preview, PreviewData data, bool isTrusted) =>
-        (data.Volumes.Count > 0 || !isTrusted) && !DataPermits.Allow(accounts, preview, DataPermits.Ports);
-
     public static IEnumerable<string> Warnings(StackSpec spec, PreviewData data) =>
         from service in spec.Services
         where (data.Volumes.Count > 0 || data.PortsClosed) && service.Ports.Any(port => port.Published > 0)

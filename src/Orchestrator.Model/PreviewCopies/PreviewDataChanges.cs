@@ -12,14 +12,32 @@ internal static class PreviewDataChanges
     {
         if (operation.PutStack is { } put && PreviewNames.IsPreview(put.Spec.Name))
             Put(draft, put, before.Stacks.GetValueOrDefault(put.Spec.Name)?.PreviewData);
-        if (operation.ChangeAccounts?.UpdatePolicy is { } update)
-            foreach (var preview in draft.Stacks.Where(s => PreviewNames.ParentOf(s.Name) == update.Stack).ToList())
+        var parent = operation.ChangeAccounts?.UpdatePolicy?.Stack
+            ?? (draft.Level >= FormatLevel.Eighth ? operation.PutStack?.Spec.Name : null);
+        if (parent is not null)
+            foreach (var preview in draft.Stacks.Where(s => PreviewNames.ParentOf(s.Name) == parent).ToList())
             {
                 Enforce(draft, preview);
-                if (preview.PreviewData is { HasPortsClosed: true } known)
+                if (preview.PreviewData is { HasPortsClosed: true } known && operation.PutStack is null)
                     Save(draft, preview, WithPorts(draft, preview.Name, known), known);
             }
+        DrillGates.Follow(draft, operation);
+        if (parent is not null || operation is { StartRun: not null } or { CreateNetwork: not null }
+            or { SteerRollout: not null } or { SetRollout.RollsBack: true })
+            WayOut.FollowDrill(draft);
         return null;
+    }
+
+    /// <summary>Closes the previews that earlier releases have left open. No replica is replaced for that.</summary>
+    public static void CloseAll(Draft draft)
+    {
+        foreach (var stack in draft.Stacks.Where(stack => PreviewNames.IsPreview(stack.Name)).ToList())
+        {
+            SetClosed(draft, stack, WayOut.IsClosed(draft, stack));
+            var arePortsClosed = !Openings.OpensPorts(draft.Accounts, stack.Name);
+            if (stack.PreviewData is { } known)
+                Save(draft, stack, new PreviewData(known) { PortsClosed = arePortsClosed }, known);
+        }
     }
 
     public static Refusal? Note(Draft draft, NotePreviewData note)
@@ -83,8 +101,10 @@ internal static class PreviewDataChanges
 
     private static PreviewData WithPorts(Draft draft, string preview, PreviewData data)
     {
-        var isTrusted = draft.Stack(preview)?.Preview?.Untrusted != true;
-        return new PreviewData(data) { PortsClosed = DataPorts.AreClosed(draft.Accounts, preview, data, isTrusted) };
+        // Stored entries of earlier releases must replay as they were applied.
+        var needsPermit = draft.Level >= FormatLevel.Eighth || data.Volumes.Count > 0
+            || draft.Stack(preview)?.Preview?.Untrusted == true;
+        return new PreviewData(data) { PortsClosed = needsPermit && !Openings.OpensPorts(draft.Accounts, preview) };
     }
 
     private static void Save(Draft draft, Stack stack, PreviewData next, PreviewData before)
@@ -115,14 +135,19 @@ internal static class PreviewDataChanges
         return null;
     }
 
+    private static void SetClosed(Draft draft, Stack stack, bool isClosed)
+    {
+        foreach (var network in draft.Networks.Where(n => n.Stack == stack.Name && n.Closed != isClosed).ToList())
+            draft.Put(new Network(network) { Closed = isClosed });
+    }
+
     private static void Enforce(Draft draft, Stack stack)
     {
         if (stack.PreviewData is not { } data)
             return;
-        var isClosed = stack.Preview?.Untrusted == true || stack.Spec.Preview is { HasOutside: true, Outside: false }
-            || (data.Volumes.Count > 0 && !DataPermits.Allow(draft.Accounts, stack.Name, DataPermits.Outside));
-        foreach (var network in draft.Networks.Where(n => n.Stack == stack.Name && n.Closed != isClosed).ToList())
-            draft.Put(new Network(network) { Closed = isClosed });
+        SetClosed(draft, stack, draft.Level >= FormatLevel.Eighth ? WayOut.IsClosed(draft, stack)
+            : stack.Preview?.Untrusted == true || stack.Spec.Preview is { HasOutside: true, Outside: false }
+                || (data.Volumes.Count > 0 && !DataPermits.Allow(draft.Accounts, stack.Name, DataPermits.Outside)));
         var replicas = draft.Services.Where(s => s.Stack == stack.Name).SelectMany(s => draft.ReplicasOf(s.Id).All);
         foreach (var replica in replicas.Where(replica => replica.IsLive() && replica.IsPlaced()).ToList())
             if (PreviewGates.FindWithdrawal(draft.Accounts, stack, replica.Spec) is not null)

@@ -32,7 +32,11 @@ public static class PreviewGates
     /// <summary>Returns the reason why no replica with this spec may be placed, or null.</summary>
     internal static Explanation? WaitsFor(ClusterState state, Service service, ServiceSpec spec)
     {
-        if (state.Stacks.GetValueOrDefault(service.Stack) is not { PreviewData: { } data } stack)
+        var stack = state.Stacks.GetValueOrDefault(service.Stack);
+        if (state.Cluster is { IsDrill: true }
+            && DrillGates.FindObstacle(state.Accounts, service.Stack, stack?.Spec, spec) is { } obstacle)
+            return Explanation.PreviewBlocked(obstacle);
+        if (stack?.PreviewData is not { } data)
             return null;
         if (FindWithdrawal(state.Accounts, stack, spec) is { } withdrawal)
             return Explanation.PreviewBlocked(withdrawal);

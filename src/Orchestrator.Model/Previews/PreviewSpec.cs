@@ -30,7 +30,6 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
     {
         var (spec, notes) = (sent.Clone(), new List<string>());
         LeaveOutServices(spec);
-        FollowWayOut(spec, parent);
         PreviewMounts.Separate(spec, present, notes);
         SeparateNetworks(spec, notes);
         RenameLabels(spec);
@@ -83,13 +82,6 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
         if (unreached.Where(each => each.Sleep is not null).Select(each => each.Name).ToList() is [_, ..] names)
             notes.Add($"the preview stops {string.Join(", ", names)} while it is idle, even in the middle of a job; "
                 + "`x-orc-sleep: false` keeps a service awake");
-    }
-
-    // A branch from before the key was added must not open the way out.
-    private static void FollowWayOut(StackSpec spec, StackSpec? parent)
-    {
-        if (parent?.Preview is { HasOutside: true } settings && spec.Preview?.HasOutside != true)
-            (spec.Preview ??= new PreviewSettings()).Outside = settings.Outside;
     }
 
     private static void SeparateNetworks(StackSpec spec, List<string> notes)

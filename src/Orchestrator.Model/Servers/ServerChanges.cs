@@ -1,6 +1,7 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Placement;
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
@@ -52,6 +53,7 @@ internal static class ServerChanges
             WriterLeases.NoteAll(draft);
             VolumeDepartures.HoldBack(draft);
             EarlierMakers.RecordAll(draft);
+            PreviewDataChanges.CloseAll(draft);
         }
         return null;
     }
@@ -90,6 +92,8 @@ internal static class ServerChanges
                 $"cluster: name is '{ShortText.Line(next.Name, 70)}'; it must be letters, digits, '-' or '_'");
         if (update.HasWireguard && draft.Level >= FormatLevel.Fourth)
             next.Wireguard = update.Wireguard;
+        if (update.HasWireguard && draft.Level >= FormatLevel.Eighth)
+            next.DeclinesWireguard = !update.Wireguard;
         if (next.Wireguard != cluster.Wireguard && WireGuardSetting.Obstacle(draft.Nodes, next.Wireguard) is { } why)
             return Refuse.Conflict($"cluster: wireguard cannot be turned {(next.Wireguard ? "on" : "off")}: {why}");
         if (SilenceChanges.Apply(draft, update, next) is { } refusal)

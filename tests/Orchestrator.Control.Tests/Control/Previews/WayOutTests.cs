@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Sources;
 using Orchestrator.Tests.Control.Users;
@@ -10,48 +9,42 @@ namespace Orchestrator.Tests.Control.Previews;
 public sealed class WayOutTests
 {
     private const string Name = "shop.pr-1", Production = "environment: {DB: 'postgres://u:hunter2@db.example.com/a'}";
-    private const string Closed = "x-orc-preview: {outside: false}";
-
-    [Fact]
-    public async Task A_shared_address_is_a_question_that_stays_visible_while_it_is_true()
-    {
-        await using var cluster = await TeamCluster.StartAsync();
-        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Production));
-        var preview = new ComposeProject(cluster.Shop(Production)) { Stack = Name };
-        async Task<string> ListAsync() =>
-            $"{(await cluster.Owner.AskAsync("Api/Examine", "'quick':true"))["questions"]}";
-
-        var asked = await cluster.Owner.RefusedAsync(
-            "Api/ApplyCompose", new ComposeProject(preview) { Asks = true }, StatusCode.FailedPrecondition);
-        var warned = $"{(await cluster.Owner.AskAsync("Api/ApplyCompose", preview))["warnings"]}";
-
-        Assert.All([asked, warned, await ListAsync()], text => Assert.Contains("has the same DB as production", text));
-        Assert.DoesNotContain("hunter2", asked + warned);
-        var own = cluster.Shop(Production.Replace("/a", "/b", StringComparison.Ordinal));
-        await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(own) { Stack = Name, Asks = true });
-        Assert.Equal("[]", await ListAsync());
-    }
+    private const string Closed = "x-orc-preview: {outside: false}", Open = "x-orc-preview: {outside: true}";
 
     [Theory]
-    [InlineData("", Closed, true)]
-    [InlineData(Closed, "", true)]
-    [InlineData(Closed, "x-orc-preview: {outside: true}", false)]
-    public async Task The_key_of_the_branch_or_else_of_the_parent_closes_the_way_out(
-        string ofParent, string ofBranch, bool isClosed)
+    [InlineData("", "", "", true), InlineData("", Open, "", true), InlineData(Closed, Open, "preview:outside", true)]
+    [InlineData(Open, Closed, "", true), InlineData(Open, "", "", false), InlineData("", "", "preview:outside", false)]
+    public async Task Only_the_parent_opens_the_way_out(string ofParent, string ofBranch, string permit, bool isClosed)
     {
         await using var cluster = await TeamCluster.StartAsync();
         await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Production, ofParent));
+        if (permit.Length > 0)
+            await cluster.Owner.AskAsync("Api/UpdatePolicy", $"'stack':'shop','allow':['{permit}']");
 
-        var applied = await cluster.Owner.AskAsync(
-            "Api/ApplyCompose", new ComposeProject(cluster.Shop(Production, ofBranch)) { Stack = Name });
+        await cluster.Owner.AskAsync(
+            "Api/ApplyCompose", new ComposeProject(cluster.Shop(Production, ofBranch)) { Stack = Name, Asks = true });
 
         Assert.Equal(isClosed, cluster.State.Networks[$"{Name}_default"].Closed);
         Assert.False(cluster.State.Networks["shop_default"].Closed);
-        Assert.Equal(!isClosed, $"{applied["warnings"]}".Contains("shared-address"));
     }
 
     [Fact]
-    public async Task A_source_that_switches_previews_on_names_the_variables_and_warns_of_forks()
+    public async Task A_running_preview_follows_the_key_of_its_parent()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var preview = new ComposeProject(cluster.Shop(Production)) { Stack = Name };
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Production));
+        Assert.Contains("outside: true", $"{(await cluster.Owner.AskAsync("Api/ApplyCompose", preview))["warnings"]}");
+
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Production, Open));
+        Assert.False(cluster.State.Networks[$"{Name}_default"].Closed);
+
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Production));
+        Assert.True(cluster.State.Networks[$"{Name}_default"].Closed);
+    }
+
+    [Fact]
+    public async Task A_source_that_switches_previews_on_warns_of_forks()
     {
         await using var team = await SourceTeam.StartAsync();
         await team.Cluster.Owner.AskAsync("Api/ApplyCompose", team.Cluster.Shop(Production));
@@ -61,6 +54,6 @@ public sealed class WayOutTests
 
         var added = await team.Cluster.Owner.AskAsync("GitSources/AddSource", request);
 
-        Assert.Matches("(?s)forks are experimental.*outside addresses as production, by DB", $"{added["warnings"]}");
+        Assert.Contains("forks are experimental", $"{added["warnings"]}");
     }
 }

@@ -31,25 +31,31 @@ public sealed class DataPortTests
         Assert.Equal((1, db.Id), (_story.Entries, _story.Newest("db").Id));
     }
 
-    [Fact]
-    public void A_preview_without_data_needs_no_permit()
+    [Theory, InlineData(PortMode.Ingress), InlineData(PortMode.Host)]
+    public void A_preview_without_data_needs_the_permit_too(PortMode mode)
     {
-        _story.Apply(CopyStory.File(), noData: true);
+        _story.Apply(CopyStory.File().With(file => file.Services[0].Ports[0].Mode = mode), noData: true);
+        Assert.Equal((1, PortMode.Ingress), (_story.Entries, _story.Newest("db").Spec.Ports[0].Mode));
+
+        _story.Allow(DataPermits.Ports);
         Assert.Equal((2, ""), (_story.Entries, Warning));
     }
 
     [Fact]
-    public void The_preview_of_an_earlier_release_keeps_its_port_until_its_next_apply()
+    public void An_upgrade_closes_the_previews_of_an_earlier_release_without_new_replicas()
     {
-        _story.Apply(CopyStory.File());
-        _story.EndCopy();
-        _story.Preview.PreviewData.ClearPortsClosed();
+        var cluster = new FakeCluster();
+        cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Eighth - 1 } });
+        cluster.AddNode("a");
+        cluster.Apply(Specs.Service("db"));
+        var story = new CopyStory(cluster);
+        story.Apply(CopyStory.File(), noData: true);
+        var db = story.Newest("db").Id;
+        Assert.Equal((false, 2), (story.IsClosed, story.Entries));
 
-        _story.Allow(DataPermits.Outside);
-        Assert.Equal(2, _story.Entries);
+        story.Do(new Operation { RaiseFormatLevel = new RaiseFormatLevel { Level = FormatLevel.Eighth } });
 
-        _story.Apply(CopyStory.File());
-        Assert.Equal(1, _story.Entries);
+        Assert.Equal((true, 1, db), (story.IsClosed, story.Entries, story.Newest("db").Id));
     }
 
     [Fact]
