@@ -19,7 +19,7 @@ internal static class PolicyCommands
         ChangePermits(shell, new("allow", "Let the deployers of a stack reach beyond it"), request => request.Allow);
 
     public static Command Deny(Shell shell) =>
-        ChangePermits(shell, new("deny", "Withdraw permissions; running services stay, except previews"),
+        ChangePermits(shell, new("deny", "Withdraw permissions, and stop the replicas that need them"),
             request => request.Deny);
 
     public static Command Quota(Shell shell)

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
@@ -7,11 +8,12 @@ using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Policies;
 
 /// <summary>Lists and changes the permits, quotas and demands of stacks.</summary>
-internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
+internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals, Leader leader)
 {
     public async Task<ListPoliciesResponse> ListAsync(Nothing _, Caller caller, CancellationToken cancellation)
     {
@@ -29,10 +31,15 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         Normalize(request, store.State.Accounts.PolicyOf(request.Stack));
         if (request.Demands is not null)
             return await DemandAsync(request, consent, caller, cancellation);
-        var passed = await proposals.PassAsync(ChangeOf(request), caller.Actor, Consent.None, cancellation);
+        var (change, withdrawn) = (ChangeOf(request), await FindWithdrawnAsync(request, cancellation));
+        change.Operations.Add(withdrawn.Select(
+            each => new Operation { ChangeAccounts = new ChangeAccounts { WithdrawPermits = each } }));
+        var passed = await proposals.PassAsync(change, caller.Actor, Consent.None, cancellation);
         if (passed.Result.Refusal is { } refusal)
             throw Refusals.Of(refusal);
         var status = new PolicyStatus(StatusOf(request.Stack)) { Warnings = { passed.Warnings } };
+        status.Warnings.Add(withdrawn.Select(each =>
+            $"service {each.ServiceId} stops, because {WithdrawnPermits.Explain(request.Stack, each.Permits[0])}"));
         if ((request.HasReplicas || request.HasNanoCpus || request.HasMemoryBytes) && status.Policy.Quota is { } quota)
             status.Warnings.Add(StackUse.Of(store.State, request.Stack).FindConflicts(quota));
         return status;
@@ -44,6 +51,24 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         var findings = await proposals.Gate.FindAsync(ChangeOf(request), ChangeFacts.None, cancellation);
         status.Warnings.Add(ChangeGate.WarningsOf(findings, Consent.None));
         return status;
+    }
+
+    private async Task<List<WithdrawPermits>> FindWithdrawnAsync(UpdatePolicyRequest request, CancellationToken stop)
+    {
+        if (request.Deny.Count == 0)
+            return [];
+        await store.ReadBarrierAsync(stop);
+        var state = store.State;
+        var after = state.Apply(ChangeOf(request), state.Revision + 1, state.Term).State;
+        var images = leader.Current?.Sessions.Images.Nodes.Values.SelectMany(node => node.Images) ?? [];
+        Need? FindImageNeed(string stack, ServiceSpec spec) =>
+            ImageScope.Create(after, stack, images, ImageReference.Complete).NeedToUse(
+                "image", ImageReference.Complete(spec.Container.Image), spec.Container.PullPolicy == "never");
+        var withdrawn = WithdrawnPermits.Find(state, after, request.Stack, FindImageNeed).ToList();
+        return withdrawn.Count == 0 || state.FormatLevel >= FormatLevel.Eighth ? withdrawn
+            : throw Refusals.Precondition(
+                $"service {withdrawn[0].ServiceId} uses this permission, and a server of an earlier release would not "
+                + "stop it; finish `orc upgrade`, or first apply the stack without what needs the permission");
     }
 
     private async Task<PolicyStatus> DescribeDemandAsync(UpdatePolicyRequest request, CancellationToken cancellation)

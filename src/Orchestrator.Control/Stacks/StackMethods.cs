@@ -43,7 +43,7 @@ internal static class StackMethods
     {
         var watches = new Watches(parts.Store, parts.Leader, parts.Time);
         var texts = new ComposeTexts(parts.Store, stacks, watches, new KeptTexts(parts.Key));
-        var policies = new StackPolicies(parts.Store, parts.Proposals);
+        var policies = new StackPolicies(parts.Store, parts.Proposals, parts.Leader);
         api.Read<ListStacksRequest, ListStacksResponse>(
             "Api/ListStacks", (state, _) => new() { Stacks = { state.Stacks.Values } });
         api.Unary<PlanStackRequest, PlanStackResponse>("Api/PlanStack", stacks.PlanAsync);

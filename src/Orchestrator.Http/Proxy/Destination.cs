@@ -20,7 +20,7 @@ public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnly
     {
         StopCause.Person => "the service is stopped",
         StopCause.Cluster => "the cluster has stopped this preview; `orc preview ls` tells why",
-        StopCause.Permit => "a permit of this preview was withdrawn; `orc ps` tells which",
+        StopCause.Permit => "a permit of this stack is missing; `orc ps` tells which",
         StopCause.NoReplicas => "the service is scaled to 0",
         _ => null,
     };

@@ -68,6 +68,7 @@ public static class ChangeApplication
         foreach (var operation in change.Operations)
         {
             PolicyChanges.NoteConfined(draft, change, operation);
+            WithdrawnPermits.NoteApply(draft, change, operation);
             StackEdits.Note(draft, change.Actor, operation);
         }
         foreach (var id in draft.UpdatedServices)

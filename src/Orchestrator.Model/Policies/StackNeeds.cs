@@ -49,8 +49,12 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
 
     /// <summary>Returns the needs of the present version of a service.</summary>
     public static IEnumerable<Need> OfVersion(ClusterState state, Service service) =>
-        new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec()).Of(service.Spec)
+        OfSpec(state, service.Stack, service.Spec)
             .Select(need => need with { Field = $"service {service.Name}: {need.Field}" });
+
+    internal static IEnumerable<Need> OfSpec(ClusterState state, string stack, ServiceSpec service) =>
+        new StackNeeds(state, state.Stacks.GetValueOrDefault(stack)?.Spec ?? new StackSpec { Name = stack })
+            .Of(service);
 
     /// <summary>Returns a need of an earlier version that the present one lacks, and that no permit covers.</summary>
     internal static Need? FindUnpermitted(ClusterState state, Service service, ServiceSpec earlier)

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Placement;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
@@ -214,7 +215,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         _wanted.RemoveAll(w => !w.IsNew && IsGone(w.Replica));
         if (_wanted.Count == 0)
             return;
-        _wanted.RemoveAll(HoldForPreview);
+        _wanted.RemoveAll(HoldAtGate);
         foreach (var ofService in _wanted.Where(w => w.IsFirstStart).GroupBy(w => w.Service.Id).ToList())
             HoldWaiting(ofService.ToList());
         var scheduler = CreateScheduler(state);
@@ -236,9 +237,10 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         }
     }
 
-    private bool HoldForPreview(Wanted wanted)
+    private bool HoldAtGate(Wanted wanted)
     {
-        if (PreviewGates.WaitsFor(state, wanted.Service, wanted.Replica.Spec) is not { } why)
+        if ((WithdrawnPermits.WaitsFor(state, wanted.Service, wanted.Replica.Spec)
+            ?? PreviewGates.WaitsFor(state, wanted.Service, wanted.Replica.Spec)) is not { } why)
             return false;
         Hold(wanted, why);
         return true;

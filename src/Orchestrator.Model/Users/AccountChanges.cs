@@ -33,6 +33,7 @@ internal sealed class AccountChanges(Draft draft)
         ChangeAccounts.KindOneofCase.SetMaker => MakerChanges.Set(draft, change.SetMaker),
         ChangeAccounts.KindOneofCase.EndMaker => MakerChanges.End(draft, change.EndMaker),
         ChangeAccounts.KindOneofCase.ConfirmAccess => RestoredAccess.Confirm(draft, change.ConfirmAccess),
+        ChangeAccounts.KindOneofCase.WithdrawPermits => WithdrawnPermits.Apply(draft, change.WithdrawPermits),
         _ => Refuse.Invalid("the change of users is empty"),
     };
 
