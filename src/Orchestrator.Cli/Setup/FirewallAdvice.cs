@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Model;
+using Orchestrator.Model.Networks;
 
 namespace Orchestrator.Cli.Setup;
 
@@ -25,7 +26,8 @@ internal sealed record FirewallAdvice(string Name, Node? Node, bool IsServer)
         OtherNodes.SelectMany(AddressesOf).Concat(OtherServers.Select(server => HostOf(server.ApiAddress)));
 
     // VXLAN must not be opened to the internet.
-    private bool NeedsTunnel => IsInTunnel || (Node is not null && PathCheck.CrossesInternet([.. OtherNodes, Node]));
+    private bool NeedsTunnel => IsInTunnel
+        || (Node is not null && PublicTraffic.CrossesInternet([.. OtherNodes.Append(Node).Select(n => n.Description)]));
 
     public static IEnumerable<string> AddressesOf(Node? node) =>
         node?.Description is { OutboundOnly: false } machine ? [machine.Address, machine.DataAddress] : [];

@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Cli.Setup;
 
@@ -22,9 +21,6 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
         var node = nodes.FirstOrDefault(each => each.Id == machine.NodeId);
         var name = node?.Hostname ?? machine.Hostname;
         var server = servers.FirstOrDefault(each => each.Hostname == name);
-        var isExposed = !isInTunnel && node is not null && CrossesInternet(nodes);
-        if (isExposed)
-            session.Warn([$"traffic between workers uses public addresses unencrypted; run `{WorkerPaths.TurnOn}`"]);
         var findings = await FindSettledAsync(name, server?.ApiAddress, isInTunnel, cancellation);
         if (findings.Count == 0)
             return true;
@@ -46,10 +42,6 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
             session.Error.WriteLine(line);
         return false;
     }
-
-    internal static bool CrossesInternet(IReadOnlyList<Node> nodes) => nodes.Count > 1 && nodes.Any(node =>
-        node.Description is { } machine
-        && WorkerPaths.IsPublic(machine.DataAddress.Length > 0 ? machine.DataAddress : machine.Address));
 
     /// <summary>True if a finding is about a path from or to this machine.</summary>
     internal static bool Concerns(Finding finding, string hostname, string? serverAddress)

@@ -190,12 +190,21 @@ internal sealed class SetupCommands
         if (isServer)
             await NoteServersAsync(session, token.Servers, remote, cancellation);
         var name = Text.OneLine(parse.GetRequiredValue(_machine));
+        await NoteTunnelAsync(session, info, cancellation);
         if (!await new PathCheck(session, remote, result, isServer).RunAsync(cancellation))
             throw new RefusedException(
                 $"{name} has joined, but not all paths between it and the other machines work; follow the advice "
                 + "above, and run the command again");
         session.Out.WriteLine($"{name} is in the cluster");
         return ExitCode.Done;
+    }
+
+    private static async Task NoteTunnelAsync(Session session, GetClusterInfoResponse before, CancellationToken stop)
+    {
+        var after = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: stop);
+        if (before.Settings is { Wireguard: false } && after.Settings is { Wireguard: true })
+            session.Error.WriteLine("note: a worker has a public address, so all traffic between workers now goes "
+                + "through WireGuard, on UDP 4788");
     }
 
     // A machine that is down may be the one that is set up anew, and that one must keep its name for its volumes.

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Networks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -39,6 +40,8 @@ internal static class Registration
                 Stop = register.Stop,
             },
         },
+        .. PublicTraffic.TurnsOn(state, register)
+            ? [new Operation { UpdateCluster = new UpdateCluster { Wireguard = true } }] : Array.Empty<Operation>(),
         .. register.Replicas.Where(r => IsOn(state, r.ReplicaId, register.NodeId)).Select(r => ObservedReports.OperationOf(register.NodeId, r)),
         .. Lost(register, state),
         .. LostUnclaimed(register, state),

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Networks;
 using Orchestrator.Model.State;
 using static Orchestrator.Model.Doctor.MachineChecks;
 
@@ -15,6 +16,15 @@ internal static class PathChecks
         var usable = examined.FindAll(node => !Unusable(node).Any());
         return examined.SelectMany(to => ClusterChecks.On(
             to.Hostname, Unusable(to).Any() ? Unusable(to) : Towards(to, usable.FindAll(from => from != to))));
+    }
+
+    public static IEnumerable<Finding> OfExposure(ClusterState state)
+    {
+        if (PublicTraffic.IsExposed(state))
+            yield return Finding(
+                "encryption", "traffic between workers uses public addresses unencrypted",
+                $"allow {WireGuard} between them, and run `{WorkerPaths.TurnOn}`; if their network is private, run "
+                + $"`{PublicTraffic.Decline}`");
     }
 
     private static IEnumerable<Finding> Unusable(ExaminedNode node)

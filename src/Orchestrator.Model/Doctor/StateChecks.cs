@@ -15,6 +15,6 @@ public static class StateChecks
     [
         .. UnclaimedReplicas.Findings(state), .. BackupChecks.Of(state, nowMs), .. RotationRules.Findings(state),
         .. Expiries.Findings(state, nowMs, open), .. ImageChecks.Of(state, nowMs), .. Orphans.Findings(state, nowMs),
-        .. DataFindings.Of(state),
+        .. DataFindings.Of(state), .. PathChecks.OfExposure(state),
     ];
 }

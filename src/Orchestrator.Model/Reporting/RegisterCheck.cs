@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Orchestrator.Model.Networks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reporting;
@@ -31,7 +32,7 @@ public static class RegisterCheck
                 return $"{address} is the address of node {holder.Hostname} ({holder.Id}), which is up: each node "
                     + "needs its own, or --outbound-only if it is behind NAT";
         }
-        return null;
+        return PublicTraffic.FindObstacle(state, register);
     }
 
     /// <returns>The message without the parts that break a rule. The reasons are added to the remarks.</returns>

@@ -67,13 +67,4 @@ public sealed class PathCheckTests
         Assert.Contains("ufw allow from 10.0.0.2 to any port 4600 proto", text.Split("If old runs ufw")[1]);
         Assert.DoesNotContain("reboot", text);
     }
-
-    [Theory]
-    [InlineData("10.0.0.1 172.16.0.2 100.64.0.3", false)]
-    [InlineData("203.0.113.1", false)]
-    [InlineData("203.0.113.1 10.0.0.2", true)]
-    public void Traffic_between_public_addresses_gets_a_warning(string addresses, bool warns) => Assert.Equal(
-        warns,
-        PathCheck.CrossesInternet(
-            [.. addresses.Split(' ').Select(ip => new Node { Description = new NodeDescription { Address = ip } })]));
 }
