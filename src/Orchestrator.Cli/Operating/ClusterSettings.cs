@@ -14,7 +14,7 @@ internal static class ClusterSettings
         "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
         "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "acme-dns=PROVIDER:FILE",
         "registry-copies=1 to 7", "registry-tags=NUMBER|all",
-        "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
+        "subnet-pool=SUBNET from /8 to /22",
         "traefik-labels=warn|routes|ignore", "wireguard=on|off", "name=NAME",
         "node-silent-after=DURATION", "node-down-after=DURATION", "job-lost-after=DURATION",
     ];
@@ -29,7 +29,6 @@ internal static class ClusterSettings
             Description = $"{Accepted}: whether running replicas move to nodes that have joined or returned; "
                 + "where certificates for tls: auto are ordered; "
                 + "how many nodes have each image of the cluster's registry; "
-                + "whether nodes get the logins for all registries; "
                 + "where new networks get their subnets; "
                 + "whether Traefik's labels make HTTP routes; "
                 + "whether all traffic between workers goes through WireGuard; "
@@ -62,7 +61,6 @@ internal static class ClusterSettings
         $"rebalance={(settings.Rebalance ? "on" : "off")}{(settings.RebalanceAfterMs > 0 ? $" rebalance-after={Amount.Seconds(settings.RebalanceAfterMs)}" : "")}"
         + (settings.RegistryCopies > 0 ? $" registry-copies={settings.RegistryCopies}" : "")
         + (settings.RegistryTags > 0 ? $" registry-tags={settings.RegistryTags}" : "")
-        + (settings.NeededLoginsOnly ? " node-logins=needed" : "")
         + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
         + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
         + (settings.Name.Length > 0 ? $" name={settings.Name}" : "")
@@ -72,8 +70,12 @@ internal static class ClusterSettings
         + Said("job-lost-after", settings.Silence?.JobLostAfterMs)
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
 
-    private static string DescribeError(string setting) => setting.Split('=', 2) is ["defaults", var set]
-        ? $"defaults: {DefaultKeys.FindSetError(set)}" : $"got \"{setting}\"; expected {FormOf(setting) ?? Accepted}";
+    private static string DescribeError(string setting) => setting.Split('=', 2) switch
+    {
+        ["defaults", var set] => $"defaults: {DefaultKeys.FindSetError(set)}",
+        ["node-logins", _] => "node-logins: workers get only the logins that they need; leave the setting out",
+        _ => $"got \"{setting}\"; expected {FormOf(setting) ?? Accepted}",
+    };
 
     private static string? FormOf(string setting) =>
         Array.Find(s_forms, form => form.Split('=')[0] == setting.Split('=')[0]);
@@ -117,8 +119,8 @@ internal static class ClusterSettings
             case ["job-lost-after", var time] when ReadTime(time, out var ms):
                 update.JobLostAfterMs = ms;
                 return true;
-            case ["node-logins", "all" or "needed"]:
-                update.NeededLoginsOnly = setting.EndsWith("needed", StringComparison.Ordinal);
+            case ["node-logins", "needed"]:
+                update.NeededLoginsOnly = true;
                 return true;
             case ["subnet-pool", var pool] when pool.Length == 0 || Model.Networks.SubnetPool.IsValid(pool):
                 update.SubnetPool = pool;

@@ -281,9 +281,10 @@ public sealed class ControlServer : IAsyncDisposable
         ForgeMethods.Bind(api, parts);
         ImageMethods.Bind(api, parts, images.Fetched);
         NetworkMethods.Bind(api, parts);
-        NodeMethods.Bind(api, parts, logins);
+        var nodeLogins = new NodeLogins(_store, registries);
+        NodeMethods.Bind(api, parts, logins, nodeLogins);
         PreviewMethods.Bind(api, parts);
-        RelayMethods.Bind(api, parts, relay);
+        RelayMethods.Bind(api, parts, relay, nodeLogins);
         ReplicaMethods.Bind(api, parts);
         RouteMethods.Bind(api, parts);
         SecretMethods.Bind(api, parts, registries);

@@ -30,6 +30,8 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         var update = request.Update ?? new();
         if (DefaultKeys.FindSetError(update.Defaults) is { } unknown)
             throw Refusals.Invalid($"cluster: defaults: {unknown}");
+        if (update is { HasNeededLoginsOnly: true, NeededLoginsOnly: false })
+            throw Refusals.Invalid("cluster: node-logins is all, but workers get only the logins that they need");
         var result = await proposals.ProposeAsync(
             new Operation { UpdateCluster = update }, "", caller.Actor, cancellation);
         return result.Refusal is null ? Settings(store.State.Cluster!) : throw Refusals.Of(result.Refusal);
@@ -151,7 +153,7 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         Acme = cluster.Acme,
         RegistryCopies = CopyRules.Wanted(cluster),
         RegistryTags = cluster.RegistryTags,
-        NeededLoginsOnly = cluster.NeededLoginsOnly,
+        NeededLoginsOnly = true,
         SubnetPool = cluster.SubnetPool,
         TraefikLabels = cluster.TraefikLabels,
         Wireguard = cluster.Wireguard,

@@ -16,7 +16,7 @@ namespace Orchestrator.Control.Nodes;
 /// leading.
 /// </summary>
 internal sealed class DispatcherEndpoint(
-    Leader leader, ReplicaSecrets secrets, RegistryLogins logins, UnlockedServers others)
+    Leader leader, ReplicaSecrets secrets, RegistryLogins logins, NodeLogins needs, UnlockedServers others)
 {
     private const int NameMost = 1000, VersionsMost = 10_000;
 
@@ -83,7 +83,7 @@ internal sealed class DispatcherEndpoint(
     private async Task<GetLoginResponse> GetLoginAsync(GetLoginRequest request, ServerCallContext context)
     {
         Check(request.Registry, "registry");
-        if (!await logins.IsForAsync(Caller.Of(context).Id, request.Registry, context.CancellationToken))
+        if (!await needs.IsNeededAsync(Caller.Of(context).Id, request.Registry, context.CancellationToken))
             return new GetLoginResponse();
         if (await others.AskAsync(
                 Caller.Of(context), (other, options) => other.GetLoginAsync(request, options),

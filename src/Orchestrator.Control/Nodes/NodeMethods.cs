@@ -8,7 +8,7 @@ namespace Orchestrator.Control.Nodes;
 /// <summary>The methods for nodes and their agents, and the loop that notices silent nodes.</summary>
 internal static class NodeMethods
 {
-    public static void Bind(MethodBinder api, ServerParts parts, RegistryLogins logins)
+    public static void Bind(MethodBinder api, ServerParts parts, RegistryLogins logins, NodeLogins needs)
     {
         var nodes = new NodeCalls(parts.Store, parts.Proposals, parts.Leader);
         api.Read<ListNodesRequest, ListNodesResponse>("Api/ListNodes", (state, _) => nodes.List(state));
@@ -18,7 +18,8 @@ internal static class NodeMethods
         api.Unary<ForecastLossRequest, Forecast>("Api/ForecastLoss", (r, _, stop) => forecasts.LoseAsync(r, stop));
         api.Unary<ForecastDrainRequest, Forecast>("Api/ForecastDrain", (r, _, stop) => forecasts.DrainAsync(r, stop));
         var others = new UnlockedServers(parts.HeldKey, parts.Identity, parts.Store);
-        new DispatcherEndpoint(parts.Leader, new ReplicaSecrets(parts.Store, parts.Key), logins, others).Bind(api);
+        var secrets = new ReplicaSecrets(parts.Store, parts.Key);
+        new DispatcherEndpoint(parts.Leader, secrets, logins, needs, others).Bind(api);
     }
 
     public static void Lead(LeaderWork work) => work.AddLoop("liveness", new LivenessLoop(work).RunAsync);

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Policies;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
@@ -11,7 +12,7 @@ using Orchestrator.Oci;
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>Passes builds on to the node that the client names.</summary>
-internal sealed class RelayedBuilds(NodeRelay relay)
+internal sealed class RelayedBuilds(NodeRelay relay, NodeLogins logins)
 {
     public void Bind(MethodBinder api)
     {
@@ -29,6 +30,7 @@ internal sealed class RelayedBuilds(NodeRelay relay)
             requests.Current.Options = Confine(requests.Current.Options, confinement, state);
         var node = await relay.FindBuilderAsync(context);
         Isolate(requests.Current.Options, Caller.Of(context), state, node);
+        using var loan = logins.Lend(node.Id, image: null);
         await relay.CallAsync<BuildOutput>(
             node, RelayedContainers.FromCurrent(requests), responses.WriteAsync, context);
     }

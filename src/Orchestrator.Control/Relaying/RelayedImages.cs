@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 
@@ -8,7 +9,7 @@ namespace Orchestrator.Control.Relaying;
 
 /// <summary>Passes the calls about images for a build or a migration on to the node that the client names.
 /// </summary>
-internal sealed class RelayedImages(NodeRelay relay)
+internal sealed class RelayedImages(NodeRelay relay, NodeLogins logins)
 {
     private static readonly TimeSpan s_reportTime = TimeSpan.FromSeconds(5), s_pause = TimeSpan.FromMilliseconds(20);
 
@@ -20,7 +21,8 @@ internal sealed class RelayedImages(NodeRelay relay)
         api.Unary<PruneImagesRequest, PruneImagesResponse>("LocalImages/Prune", PruneAsync);
         api.Unary<LocalRemovals, DryRunResult>("LocalDryRuns/Remove", ListRemovalsAsync);
         api.Unary<JoinImagesRequest, LocalImage>("LocalImages/Join", JoinAsync);
-        api.Stream<PullImageRequest, PullImageResponse>("LocalImages/Pull", PassAsync);
+        api.Stream<PullImageRequest, PullImageResponse>(
+            "LocalImages/Pull", (request, answers, call) => LendAsync(request.Reference, request, answers, call));
         api.Stream<PushImageRequest, PushImageResponse>("LocalImages/Push", PushAsync);
         api.Stream<SaveImagesRequest, CopyChunk>("LocalImages/Save", SaveAsync);
         api.Stream<ImageName, CopyChunk>("LocalImages/ExportImage", ExportImageAsync);
@@ -75,7 +77,7 @@ internal sealed class RelayedImages(NodeRelay relay)
         PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context)
     {
         request.Reference = relay.Confine(context).CheckImage(request.Reference);
-        return PassAsync(request, responses, context);
+        return LendAsync(request.Reference, request, responses, context);
     }
 
     private Task SaveAsync(
@@ -90,6 +92,15 @@ internal sealed class RelayedImages(NodeRelay relay)
     {
         request.Name = relay.Confine(context).CheckImage(request.Name);
         return PassAsync(request, responses, context);
+    }
+
+    private async Task LendAsync<T>(
+        string image, IMessage request, IServerStreamWriter<T> responses, ServerCallContext context)
+        where T : IMessage<T>, new()
+    {
+        var node = await relay.FindNamedAsync(context);
+        using var loan = logins.Lend(node.Id, image);
+        await relay.CallAsync<T>(node, NodeRelay.Only(request), responses.WriteAsync, context);
     }
 
     private async Task PassAsync<T>(IMessage request, IServerStreamWriter<T> responses, ServerCallContext context)

@@ -38,20 +38,6 @@ internal sealed class RegistryLogins(ReplicatedStore store, Func<DataKey> key, T
         s is { Kind: SecretKind.Login, Newest: true }
         && ImageReference.NormalRegistry(s.Name) == ImageReference.NormalRegistry(registry));
 
-    /// <summary>
-    /// Returns whether a node may have the login for a registry. If the cluster restricts logins, a node gets one only
-    /// if it has a replica whose image comes from that registry.
-    /// </summary>
-    public async Task<bool> IsForAsync(string nodeId, string registry, CancellationToken cancellation)
-    {
-        // Only the leader checks this. If the leader is locked, it forwards the request to another server, which may
-        // not know the newest replicas yet.
-        if (!store.IsLeader || IsFor(store.State, nodeId, registry))
-            return true;
-        await store.ReadBarrierAsync(cancellation);
-        return IsFor(store.State, nodeId, registry);
-    }
-
     /// <summary>Checks a login at the registry before it is saved.</summary>
     /// <exception cref="Grpc.Core.RpcException">The registry refuses the login or cannot be reached.</exception>
     public static async Task CheckAsync(RegistryOptions options, CreateSecretRequest login, CancellationToken cancellation)
@@ -85,9 +71,4 @@ internal sealed class RegistryLogins(ReplicatedStore store, Func<DataKey> key, T
         var made = (login.Version, new RenewedLogin(name, ImageReference.NormalRegistry(login.Name), time));
         return _helpers.AddOrUpdate(login.Name, made, (_, old) => old.Version == login.Version ? old : made).Helper;
     }
-
-    private static bool IsFor(ClusterState state, string nodeId, string registry) =>
-        state.Cluster is not { NeededLoginsOnly: true }
-        || state.ReplicasOn(nodeId) is var on && on.All.Values.Where(r => r.IsLive()).Concat(on.Preparing.Values).Any(
-            r => ImageReference.TryParse(r.Spec.Container.Image, out var image, out _) && image.Registry == registry);
 }

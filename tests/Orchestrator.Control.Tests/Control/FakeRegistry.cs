@@ -38,6 +38,9 @@ internal sealed class FakeRegistry : IAsyncDisposable
     /// <summary>If true, the tag of <see cref="Image"/> names the index, and so has another digest.</summary>
     public bool HasMovedTag { get; set; }
 
+    /// <summary>The address of another registry that gets all requests for images.</summary>
+    public string? RedirectsTo { get; set; }
+
     public string Image => $"{Address}/app:1";
 
     public string Digest { get; private set; } = "";
@@ -83,6 +86,11 @@ internal sealed class FakeRegistry : IAsyncDisposable
         if (path == "/v2/")
             return;
         Requests.Enqueue($"{context.Request.Method} {path}");
+        if (RedirectsTo is { } other)
+        {
+            context.Response.Redirect($"http://{other}{path}");
+            return;
+        }
         if (Refusal is 0)
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         if (Refusal is { } refusal)

@@ -1,7 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Orchestrator.Model;
+using Orchestrator.Model.Images;
 using Orchestrator.Tests.Control.Dispatching;
+using Orchestrator.Tests.Control.Users;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;
@@ -12,7 +15,7 @@ namespace Orchestrator.Tests.Control.Images;
 public sealed class RegistryLoginTests
 {
     [Fact]
-    public async Task An_image_behind_a_password_is_applied_after_a_login_and_every_node_can_pull_it()
+    public async Task An_image_behind_a_password_is_applied_after_a_login_and_its_node_can_pull_it()
     {
         await using var registry = await FakeRegistry.StartAsync();
         registry.Guard = "ops:first";
@@ -25,6 +28,8 @@ public sealed class RegistryLoginTests
         await LoginAsync(api, registry, "first");
         await api.ApplyStackAsync(apply, cancellationToken: ServerGroup.Deadline);
 
+        using var node = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
+        await node.UntilAsync(_ => node.Assigned.Count > 0);
         var agent = new Dispatcher.DispatcherClient(group.Channel(Role.Agent, "n1"));
         Assert.Equal(("ops", "first"), await PulledWithAsync(agent, registry.Address));
         Assert.Equal(("", ""), await PulledWithAsync(agent, "elsewhere.example.org"));
@@ -55,15 +60,13 @@ public sealed class RegistryLoginTests
     }
 
     [Fact]
-    public async Task With_limited_logins_a_node_gets_only_that_of_its_own_images()
+    public async Task A_node_gets_only_the_login_of_its_own_images()
     {
         await using var registry = await FakeRegistry.StartAsync();
         registry.Guard = "ops:first";
         await using var group = await ServerGroup.StartAsync(1);
         var api = new ApiClient(group.Channel(Role.Admin));
         await LoginAsync(api, registry, "first");
-        var update = new UpdateClusterRequest { Update = new() { NeededLoginsOnly = true } };
-        Assert.True((await api.UpdateClusterAsync(update, cancellationToken: ServerGroup.Deadline)).NeededLoginsOnly);
         var channel = group.Channel(Role.Agent, "n1");
         using var agent = await FakeAgent.RegisterAsync(channel, "n1");
         var client = new Dispatcher.DispatcherClient(channel);
@@ -75,6 +78,49 @@ public sealed class RegistryLoginTests
         await agent.UntilAsync(_ => agent.Assigned.Count > 0);
 
         Assert.Equal(("ops", "first"), await PulledWithAsync(client, registry.Address));
+    }
+
+    [Theory]
+    [InlineData("LocalBuilds/Build", "'options':{'tags':['shop-web']}", "ops")]
+    [InlineData("LocalImages/Pull", "'reference':'IMAGE'", "ops")]
+    [InlineData("LocalImages/Push", "'reference':'IMAGE'", "ops")]
+    [InlineData("LocalImages/Pull", "'reference':'elsewhere.example.org/app:1'", "")]
+    public async Task A_node_has_a_login_only_during_the_call_that_needs_it(string method, string request, string user)
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await LoginAsync(new ApiClient(cluster.Group.Channel(Role.Admin)), cluster.Registry, "first");
+        var node = await cluster.AddNodeAsync();
+        async Task<string> UserOfAsync(string id) => (await PulledWithAsync(
+            new Dispatcher.DispatcherClient(cluster.Group.Channel(Role.Agent, id)), cluster.Registry.Address)).Item1;
+        var owner = cluster.Group.Channel(Role.Admin).Intercept(_ => new Metadata { { BuildNodes.Header, "n1" } });
+
+        using (await new JsonCaller(owner).OpenAsync(method, request.Replace("IMAGE", cluster.Image)))
+        {
+            await node.UntilAsync(message => message.OpenStream is not null);
+            Assert.Equal((user, ""), (await UserOfAsync("n1"), await UserOfAsync("n2")));
+        }
+
+        await Wait.UntilAsync(async () => await UserOfAsync("n1") == "");
+    }
+
+    [Fact]
+    public async Task A_node_gets_the_login_of_the_registry_to_which_its_image_redirects()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await using var target = await FakeRegistry.StartAsync();
+        var api = new ApiClient(cluster.Group.Channel(Role.Admin));
+        target.Guard = "ops:second";
+        await LoginAsync(api, cluster.Registry, "first");
+        await LoginAsync(api, target, "second");
+        var node = await cluster.AddNodeAsync();
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop());
+        await node.UntilAsync(_ => node.Assigned.Count > 0);
+        var agent = new Dispatcher.DispatcherClient(cluster.Group.Channel(Role.Agent, "n1"));
+        Assert.Equal(("", ""), await PulledWithAsync(agent, target.Address));
+
+        cluster.Registry.RedirectsTo = target.Address;
+
+        Assert.Equal(("ops", "second"), await PulledWithAsync(agent, target.Address));
     }
 
     [Fact]

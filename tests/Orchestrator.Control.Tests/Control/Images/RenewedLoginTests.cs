@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
+using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;
@@ -44,6 +45,8 @@ public sealed class RenewedLoginTests : IDisposable
 
         var spec = Specs.Stack("shop", Specs.Service("web", 1, registry.Image));
         await api.ApplyStackAsync(new ApplyStackRequest { Spec = spec }, cancellationToken: stop);
+        using var agent = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
+        await agent.UntilAsync(_ => agent.Assigned.Count > 0);
         var login = await new Dispatcher.DispatcherClient(group.Channel(Role.Agent, "n1"))
             .GetLoginAsync(new GetLoginRequest { Registry = registry.Address }, cancellationToken: stop);
         Assert.Equal(("AWS", "first"), (login.Username, login.Password));
