@@ -37,7 +37,8 @@ internal sealed class JoinTokens(ReplicatedStore store, AccessProposals proposal
             ExpiresMs = request.LivesMs == 0 ? 0 : proposals.NowMs + request.LivesMs,
             Note = request.Note,
         };
-        var state = await proposals.ProposeAsync(new() { AddToken = record }, caller, cancellation);
+        var state = await proposals.ProposeAsync(
+            new() { AddToken = record }, caller, cancellation, proposals.Record(LoginKind.Join, record.Id, caller));
         RevocationCheck.CheckAgain(caller, state.Access);
         return new()
         {

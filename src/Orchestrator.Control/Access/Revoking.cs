@@ -42,7 +42,7 @@ internal sealed class Revoking(ReplicatedStore store, Proposals proposals, Serve
         if (caller.Login is null && revocation.Ends(RevocationCheck.Describe(caller)))
             CheckOwn(request, caller);
         var ends = held is { Kind: CredentialKind.CredentialAdmin }
-            && !before.Accounts.Contexts.ContainsKey(SerialNumbers.LineageOf(serial))
+            && !before.Accounts.Issued.ContainsKey(SerialNumbers.LineageOf(serial))
             ? MakerEnds.OfContext(before, held.Holder) : [];
         var resting = await CommitAsync(revocation.Record, ends, caller, cancellation);
         return isForeign

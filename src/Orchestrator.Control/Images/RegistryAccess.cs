@@ -29,7 +29,8 @@ internal static class RegistryAccess
         var hash = HashOf(identity.Password);
         var isCurrent = IsEqual(hash, user?.PasswordHash) & (user?.ExpiresMs is 0 || nowMs < user?.ExpiresMs);
         var isOld = IsEqual(hash, user?.OldPasswordHash) & nowMs < user?.OldExpiresMs;
-        return user is { IsUnconfirmed: false } && (isCurrent | isOld) ? user.Right : RegistryRight.None;
+        var rests = state.Accounts.FindIssued(LoginKind.Registry, identity.Name)?.Rests() == true;
+        return user is not null && !rests && (isCurrent | isOld) ? user.Right : RegistryRight.None;
     }
 
     /// <exception cref="RpcException">The user does not have the right.</exception>
@@ -39,7 +40,7 @@ internal static class RegistryAccess
         if (right == RegistryRight.None)
             throw new RpcException(new Status(StatusCode.Unauthenticated,
                 "the cluster's registry does not know this user, or the password is wrong or has expired; "
-                + "`orc registry user add` makes users and passwords, and `orc token adopt` confirms restored ones"));
+                + "`orc registry user add` makes users and passwords, and `orc token adopt` lists resting ones"));
         if (right < needed)
             throw new RpcException(new Status(StatusCode.PermissionDenied,
                 $"user {identity!.Name} may pull from the cluster's registry, but not change it; "

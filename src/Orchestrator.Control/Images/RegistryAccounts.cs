@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -31,8 +32,9 @@ internal sealed class RegistryAccounts(ReplicatedStore store, Proposals proposal
             LivesMs = request.LivesMs,
             Rotate = request.Rotate,
         };
-        var state = await ProposeAsync(new() { PutRegistryUser = put }, caller, cancellation);
-        return state.Registry.Users.GetValueOrDefault(request.Name) is { } user
+        var maker = new AccessProposals(store, proposals).Record(LoginKind.Registry, request.Name, caller);
+        await proposals.CommitAsync(caller.Actor, cancellation, maker.Prepend(new Operation { PutRegistryUser = put }));
+        return store.State.Registry.Users.GetValueOrDefault(request.Name) is { } user
             ? new() { User = Shown(user), Password = password }
             : throw Refusals.Precondition($"user {request.Name} was removed at the same time");
     }
@@ -40,14 +42,9 @@ internal sealed class RegistryAccounts(ReplicatedStore store, Proposals proposal
     public async Task<DeleteRegistryUserResponse> RemoveAsync(
         string name, Caller caller, CancellationToken cancellation)
     {
-        await ProposeAsync(new() { RemoveRegistryUser = new() { Name = name } }, caller, cancellation);
+        await proposals.CommitAsync(
+            caller.Actor, cancellation, new Operation { RemoveRegistryUser = new() { Name = name } });
         return new();
-    }
-
-    private async Task<ClusterState> ProposeAsync(Operation operation, Caller caller, CancellationToken cancellation)
-    {
-        var result = await proposals.ProposeAsync(operation, "", caller.Actor, cancellation);
-        return result.Refusal is null ? store.State : throw Refusals.Of(result.Refusal);
     }
 
     private static RegistryUser Shown(RegistryUser user)

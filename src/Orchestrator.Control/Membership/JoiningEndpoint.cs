@@ -5,6 +5,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;
@@ -34,6 +36,9 @@ internal sealed class JoiningEndpoint(
         var (cluster, access) = (Cluster(), store.State.Access);
         if (TokenCheck.RoleOf(request.Token, cluster, access, proposals.NowMs) is not { } role)
             throw Refuse(TokenCheck.RecordOf(request.Token, access) is not null, Caller.Of(context));
+        if (TokenCheck.RecordOf(request.Token, access) is { } token
+            && store.State.Accounts.FindIssued(LoginKind.Join, token.Id) is { } issued && issued.Rests())
+            throw Refusals.Unauthenticated(RestingRecords.Explain(issued));
         var id = FormerId(Caller.Of(context), role) ?? NewId();
         var mark = access.MarkOf(RevocationCheck.KindOf(role), id);
         var asked = request.CertificateRequest.ToByteArray();

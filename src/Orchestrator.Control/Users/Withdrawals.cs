@@ -24,7 +24,7 @@ internal sealed class Withdrawals(ReplicatedStore store, Proposals proposals)
         {
             var spare = new ChangeAccounts { SetMaker = new SetMaker { Ids = { own.Id } } };
             operations.Add(new Operation { ChangeAccounts = spare });
-            warnings.Add($"you use {caller.Name}, so it goes on working; replace it if {own.CreatedBy} may have a copy");
+            warnings.Add($"you use {caller.Name}, so it goes on; replace it if {own.CreatedBy} may have a copy");
         }
         warnings.AddRange(Orphans.WarningsOf(before, Try(before, operations), proposals.NowMs));
         caller.DryRun?.Warnings.Add(warnings);

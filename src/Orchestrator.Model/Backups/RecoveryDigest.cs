@@ -47,7 +47,8 @@ public static class RecoveryDigest
     [
         .. state.Accounts.Users.Values.Select(TextOf), .. state.Accounts.Groups.Values.Select(TextOf),
         .. state.Accounts.Policies.Values.Select(TextOf),
-        .. state.Accounts.Made.Select(made => made.Rests() ? $"{made.Id} rests" : made.Id),
+        .. state.Accounts.Made.Where(made => made.Kind != LoginKind.Join)
+            .Select(made => made.Rests() ? $"{made.Id} rests" : made.Id),
         .. state.Access.Administrators.Keys, .. state.Access.Revocations.Values.Select(TextOf),
         .. state.Registry.Users.Keys, state.Cluster?.LockedKey.ToBase64() ?? "",
     ];

@@ -36,7 +36,8 @@ internal static class RegistryUsers
             CreatedMs = draft.NowMs,
             ExpiresMs = lives > 0 ? draft.NowMs + lives : 0,
             OldPasswordHash = known?.PasswordHash ?? ByteString.Empty,
-            OldExpiresMs = known is null or { IsUnconfirmed: true } ? 0 : OldEnd(known, draft.NowMs),
+            OldExpiresMs = known is null || draft.Accounts.FindIssued(LoginKind.Registry, put.Name)?.Rests() == true
+                ? 0 : OldEnd(known, draft.NowMs),
         };
         draft.Put(draft.Registry with { Users = draft.Registry.Users.SetItem(next.Name, next) });
         return null;

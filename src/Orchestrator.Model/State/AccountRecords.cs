@@ -13,16 +13,16 @@ public sealed record AccountRecords
 
     public ImmutableSortedDictionary<string, Login> Logins { get; init; } = ClusterState.ById<Login>();
 
-    /// <summary>The context files by the lineage of their certificates. See <see cref="ContextRecords"/>.</summary>
-    public ImmutableSortedDictionary<string, Login> Contexts { get; init; } = ClusterState.ById<Login>();
+    /// <summary>See <see cref="IssuedRecords"/>.</summary>
+    public ImmutableSortedDictionary<string, Login> Issued { get; init; } = ClusterState.ById<Login>();
 
     public ImmutableSortedDictionary<string, StackPolicy> Policies { get; init; } = ClusterState.ById<StackPolicy>();
 
     public OidcProvider? Oidc { get; init; }
 
-    /// <summary>The tokens and contexts, which outlast the login of their maker.</summary>
+    /// <summary>The tokens and the issued credentials, which outlast the login of their maker.</summary>
     public IEnumerable<Login> Made =>
-        Logins.Values.Where(login => login.Kind == LoginKind.Token).Concat(Contexts.Values);
+        Logins.Values.Where(login => login.Kind == LoginKind.Token).Concat(Issued.Values);
 
     public StackPolicy PolicyOf(string stack) => Policies.GetValueOrDefault(stack) ?? new() { Stack = stack };
 
@@ -44,10 +44,10 @@ public sealed record AccountRecords
 
     internal AccountRecords With(User user) => this with { Users = Users.SetItem(user.Name, user) };
 
-    /// <summary>Replaces tokens and contexts, or adds contexts.</summary>
+    /// <summary>Replaces tokens, and replaces or adds issued credentials.</summary>
     internal AccountRecords WithMade(IEnumerable<Login> made) => made.Aggregate(this, (all, next) =>
         next.Kind == LoginKind.Token ? all with { Logins = all.Logins.SetItem(next.Id, next) }
-            : all with { Contexts = all.Contexts.SetItem(next.Id, next) });
+            : all with { Issued = all.Issued.SetItem(next.Id, next) });
 
     internal AccountRecords WithoutLogins(Func<Login, bool> ends) =>
         this with { Logins = Logins.RemoveRange(Logins.Values.Where(ends).Select(login => login.Id)) };
@@ -58,7 +58,7 @@ public sealed record AccountRecords
         var snapshot = new AccountsSnapshot
         {
             Users = { Users.Values }, Groups = { Groups.Values }, Logins = { Logins.Values },
-            Policies = { Policies.Values }, Oidc = Oidc, Contexts = { Contexts.Values },
+            Policies = { Policies.Values }, Oidc = Oidc, Issued = { Issued.Values },
         };
         return snapshot.CalculateSize() > 0 ? snapshot : null;
     }
@@ -68,7 +68,7 @@ public sealed record AccountRecords
         Users = ClusterState.ById(snapshot.Users, user => user.Name),
         Groups = ClusterState.ById(snapshot.Groups, group => group.Name),
         Logins = ClusterState.ById(snapshot.Logins, login => login.Id),
-        Contexts = ClusterState.ById(snapshot.Contexts, context => context.Id),
+        Issued = ClusterState.ById(snapshot.Issued, context => context.Id),
         Policies = ClusterState.ById(snapshot.Policies, policy => policy.Stack),
         Oidc = snapshot.Oidc,
     };

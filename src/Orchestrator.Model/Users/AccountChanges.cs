@@ -29,7 +29,7 @@ internal sealed class AccountChanges(Draft draft)
 
     private Refusal? ApplyToOrigins(ChangeAccounts change) => change.KindCase switch
     {
-        ChangeAccounts.KindOneofCase.PutContext => MakerChanges.PutContext(draft, change.PutContext),
+        ChangeAccounts.KindOneofCase.PutIssued => MakerChanges.PutIssued(draft, change.PutIssued),
         ChangeAccounts.KindOneofCase.SetMaker => MakerChanges.Set(draft, change.SetMaker),
         ChangeAccounts.KindOneofCase.EndMaker => MakerChanges.End(draft, change.EndMaker),
         ChangeAccounts.KindOneofCase.ConfirmAccess => RestoredAccess.Confirm(draft, change.ConfirmAccess),
@@ -122,7 +122,7 @@ internal sealed class AccountChanges(Draft draft)
 
     private Refusal? RemoveLogin(string id)
     {
-        MakerChanges.PassOn(draft, token => token.Id == id && (token.ExpiresMs <= draft.NowMs || token.HasOldAuthority));
+        MakerChanges.PassOn(draft, old => old.Id == id && (old.ExpiresMs <= draft.NowMs || old.HasOldAuthority));
         return Known.Logins.ContainsKey(id) ? Keep(Known with { Logins = Known.Logins.Remove(id) })
             : Refuse.NotFound($"there is no token or session '{id}'");
     }

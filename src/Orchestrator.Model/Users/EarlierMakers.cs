@@ -9,9 +9,10 @@ internal static class EarlierMakers
     public static void RecordAll(Draft draft)
     {
         var accounts = draft.Accounts;
-        var tokens = accounts.Made.Where(token => token.Maker is null && token.CreatedBy != AccountRecords.NameOf(token))
+        var tokens = accounts.Made.Where(each => each.Maker is null && each.CreatedBy != AccountRecords.NameOf(each))
             .Select(token => new Login(token) { Maker = Find(accounts, token.CreatedBy, token.CreatedMs) });
-        draft.Accounts = accounts.WithMade([.. tokens, .. draft.Access.Administrators.Values.Select(a => Of(draft, a))]);
+        var contexts = draft.Access.Administrators.Values.Select(person => Of(draft, person));
+        draft.Accounts = accounts.WithMade([.. tokens, .. contexts]);
         OrphanMarks.Update(draft);
     }
 
@@ -24,7 +25,7 @@ internal static class EarlierMakers
         var maker = isOfContext ? $"context:{person.CreatedBy}" : person.CreatedBy;
         return new Login
         {
-            Id = ContextRecords.SharedIdOf(person.Name), Kind = LoginKind.Context, Name = person.Name,
+            Id = IssuedRecords.SharedIdOf(person.Name), Kind = LoginKind.Context, Name = person.Name,
             Grants = { Rights.All.Grants }, CreatedMs = person.CreatedMs, ExpiresMs = person.ExpiresMs,
             CreatedBy = maker, Maker = Find(draft.Accounts, maker, person.CreatedMs),
         };

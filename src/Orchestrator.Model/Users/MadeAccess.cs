@@ -33,9 +33,14 @@ public sealed record MadeAccess(string MadeBy, bool IsOrphan, Finding Finding)
     private static MadeAccess OfOrphan(Login made)
     {
         var word = RestingRecords.WordOf(made);
-        var end = made.Kind == LoginKind.Token ? $"orc token rm {made.Id}"
-            : made.Origin.Length > 0 ? $"orc cluster revoke certificate {made.Origin}"
-            : $"orc cluster revoke admin {made.Name}";
+        var end = made switch
+        {
+            { Kind: LoginKind.Token } => $"orc token rm {made.Id}",
+            { Kind: LoginKind.Join } => $"orc cluster token rm {made.Name}",
+            { Kind: LoginKind.Registry } => $"orc registry user rm {made.Name}",
+            { Origin: "" } => $"orc cluster revoke admin {made.Name}",
+            _ => $"orc cluster revoke certificate {made.Origin}",
+        };
         return new MadeAccess(AccountRecords.NameOf(made.Maker), IsOrphan: true, new Finding
         {
             Subject = Subject, Part = $"{word} {made.Id}",

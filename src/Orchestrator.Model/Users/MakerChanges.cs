@@ -6,20 +6,20 @@ namespace Orchestrator.Model.Users;
 internal static class MakerChanges
 {
     /// <summary>An expired context stays while it is a maker, because its holder can still be revoked.</summary>
-    public static Refusal? PutContext(Draft draft, Login context)
+    public static Refusal? PutIssued(Draft draft, Login issued)
     {
         var accounts = draft.Accounts;
         var needed = accounts.Made.Select(made => made.Maker).Concat(draft.Sources.Values.Select(each => each.Owner))
-            .Where(maker => maker?.Kind == LoginKind.Context).Select(maker => accounts.FindContext(maker)?.Id)
+            .Where(maker => maker?.Kind == LoginKind.Context).Select(maker => accounts.FindContext(maker!)?.Id)
             .Append(accounts.FindFormerAdminFiles()?.Id).ToHashSet();
-        var unused = accounts.Contexts.Values.Where(old => old.ExpiresMs < draft.NowMs && !needed.Contains(old.Id));
-        // A renewal changes only the end, because the record may have been adopted meanwhile.
-        var next = accounts.Contexts.TryGetValue(context.Id, out var known)
-            ? new Login(known) { ExpiresMs = Math.Max(known.ExpiresMs, context.ExpiresMs) }
-            : new Login(context) { Kind = LoginKind.Context };
+        var unused = accounts.Issued.Values.Where(old => (old.ExpiresMs < draft.NowMs && !needed.Contains(old.Id))
+            || IssuedRecords.IsLeftOver(old, draft.Access, draft.Registry, draft.NowMs));
+        // The renewal of a context changes only its end, because the record may have been adopted meanwhile.
+        var next = accounts.Issued.GetValueOrDefault(issued.Id) is { Kind: LoginKind.Context } known
+            ? new Login(known) { ExpiresMs = Math.Max(known.ExpiresMs, issued.ExpiresMs) } : issued;
         draft.Accounts = accounts with
         {
-            Contexts = accounts.Contexts.RemoveRange(unused.Select(old => old.Id)).SetItem(next.Id, next),
+            Issued = accounts.Issued.RemoveRange(unused.Select(old => old.Id)).SetItem(next.Id, next),
         };
         return null;
     }

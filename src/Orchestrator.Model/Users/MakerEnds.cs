@@ -13,7 +13,7 @@ public static class MakerEnds
         name.Split(':', 2) is ["oidc", var person] && NamesOfMakers(state).Contains(name)
             ? End(state, new Login { Kind = LoginKind.Oidc, Name = person }) : [];
 
-    /// <summary>Any file of this holder may have made what an earlier release has recorded only with the name.</summary>
+    /// <summary>Any file of this holder may have made what an earlier release has recorded only by name.</summary>
     public static IEnumerable<ChangeAccounts> OfContext(ClusterState state, string holder) =>
         End(state, new Login { Kind = LoginKind.Context, Name = holder });
 

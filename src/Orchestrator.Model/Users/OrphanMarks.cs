@@ -30,5 +30,6 @@ internal static class OrphanMarks
 
     private static bool IsNewOrphan(Login made, AccountRecords accounts, AccessRecords access) =>
         made is { IsOrphan: false, Maker: { } maker }
-        && !new Maker(maker, accounts, access, BeforeEachExpiryMs).Rights.Includes(new Rights(made.Grants));
+        && !new Maker(maker, accounts, access, BeforeEachExpiryMs).Rights
+            .Includes(made.Kind == LoginKind.Token ? new Rights(made.Grants) : Rights.All);
 }

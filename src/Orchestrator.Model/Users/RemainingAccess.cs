@@ -18,6 +18,7 @@ public sealed class RemainingAccess(ClusterState state, string person, Rights ri
     [
         .. from made in state.Accounts.Made
            where made.CreatedBy == person && made.ExpiresMs > nowMs && !made.Rests()
+           where !IssuedRecords.IsLeftOver(made, state.Access, state.Registry, nowMs)
            select $"{person} has made the {RestingRecords.WordOf(made)} {made.Name}, which still works",
         .. Warnings(),
     ];
@@ -25,7 +26,8 @@ public sealed class RemainingAccess(ClusterState state, string person, Rights ri
     private IEnumerable<string> OfJoinTokens()
     {
         yield return $"{person} could read the join tokens; `orc cluster token rotate` replaces them";
-        if (state.Access.Tokens.Values.Any(token => token.ExpiresMs == 0 || token.ExpiresMs > nowMs))
+        if (state.Access.Tokens.Values.Any(token => (token.ExpiresMs == 0 || token.ExpiresMs > nowMs)
+            && state.Accounts.FindIssued(LoginKind.Join, token.Id) is null))
             yield return $"{person} may have made some of the other join tokens, which still work; "
                 + "`orc cluster token ls` lists them, and `orc cluster token rm` removes them";
     }
@@ -39,6 +41,7 @@ public sealed class RemainingAccess(ClusterState state, string person, Rights ri
            select $"{person} may have the open invitation of {user.Name}; `orc user reset {user.Name}` replaces it",
         .. from user in state.Registry.Users.Values
            where user.ExpiresMs == 0 || user.ExpiresMs > nowMs
+           where state.Accounts.FindIssued(LoginKind.Registry, user.Name)?.Maker is null
            select $"{person} may know the registry's password of {user.Name}; "
                + $"`orc registry user rm {user.Name}` ends it",
     ];

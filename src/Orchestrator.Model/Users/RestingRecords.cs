@@ -8,11 +8,12 @@ public sealed class RestingRecords(ClusterState state, long nowMs)
 {
     public const string AfterRestore = "the cluster was restored, and its backup knows no later revocation";
 
-    private const string OfUser = "user:", OfGroup = "group:", OfRegistry = "registry:";
+    private const string OfUser = "user:", OfGroup = "group:";
 
     /// <summary>The resting tokens and contexts that have not ended otherwise.</summary>
     public IEnumerable<Login> Made => state.Accounts.Made.Where(made =>
-        made.Rests() && made.ExpiresMs > nowMs && !made.HasOldAuthority && !IsRevokedContext(made));
+        made.Rests() && made.ExpiresMs > nowMs && !made.HasOldAuthority && !IsRevokedContext(made)
+        && !IssuedRecords.IsLeftOver(made, state.Access, state.Registry, nowMs));
 
     public IEnumerable<RestingAccess> All =>
     [
@@ -23,7 +24,6 @@ public sealed class RestingRecords(ClusterState state, long nowMs)
         }),
         .. state.Accounts.Users.Values.Where(user => user.IsUnconfirmed).Select(u => Of(OfUser + u.Name, u.Grants)),
         .. state.Accounts.Groups.Values.Where(group => group.IsUnconfirmed).Select(g => Of(OfGroup + g.Name, g.Grants)),
-        .. state.Registry.Users.Values.Where(user => user.IsUnconfirmed).Select(user => Of(OfRegistry + user.Name, [])),
     ];
 
     /// <summary>Tells why a token or a context is refused, and how it works again.</summary>
@@ -51,13 +51,18 @@ public sealed class RestingRecords(ClusterState state, long nowMs)
         var confirm = new ConfirmAccess
         {
             Ids = { made.Select(each => each.Id) }, Users = { Named(OfUser) }, Groups = { Named(OfGroup) },
-            RegistryUsers = { Named(OfRegistry) },
         };
         yield return new ChangeAccounts { ConfirmAccess = confirm };
         yield return new ChangeAccounts { SetMaker = new SetMaker { Ids = { taken }, Maker = adopter } };
     }
 
-    internal static string WordOf(Login made) => made.Kind == LoginKind.Token ? "token" : "context";
+    internal static string WordOf(Login made) => made.Kind switch
+    {
+        LoginKind.Token => "token",
+        LoginKind.Join => "join token",
+        LoginKind.Registry => "registry user",
+        _ => "context",
+    };
 
     internal static string ReasonOf(Login made) =>
         made.IsOrphan ? $"its maker {AccountRecords.NameOf(made.Maker)} lacks its rights now" : AfterRestore;

@@ -15,12 +15,15 @@ public static class RestoredAccess
         var (snapshot, accounts) = (state.ToSnapshot(), state.Accounts);
         var former = new Login
         {
-            Id = ContextRecords.SharedIdOf(AccessRecords.ServersAdministrator), Kind = LoginKind.Context,
+            Id = IssuedRecords.SharedIdOf(AccessRecords.ServersAdministrator), Kind = LoginKind.Context,
             Name = AccessRecords.ServersAdministrator, Grants = { Rights.All.Grants }, CreatedMs = nowMs,
             ExpiresMs = laterFilesEndMs,
         };
+        var unrecorded = state.Registry.Users.Keys.Where(name => accounts.FindIssued(LoginKind.Registry, name) is null)
+            .Select(name => IssuedRecords.Create(LoginKind.Registry, name, maker: null, nowMs));
+        var all = accounts.Made.Concat(unrecorded).Append(former).ToList();
         accounts = accounts.WithoutLogins(login => login.Kind != LoginKind.Token)
-            .WithMade(accounts.Made.Append(former).Select(made => new Login(made) { IsUnconfirmed = true }))
+            .WithMade(all.Select(made => new Login(made) { IsUnconfirmed = true }))
             .WithMade(ownSerial is null ? [] : [new Login(former) { Id = SerialNumbers.LineageOf(ownSerial) }]);
         snapshot.Accounts = accounts.ToSnapshot()!.Clone();
         foreach (var user in snapshot.Accounts.Users)
@@ -28,9 +31,6 @@ public static class RestoredAccess
         foreach (var group in snapshot.Accounts.Groups)
             group.IsUnconfirmed = true;
         snapshot.IssuedTokens.Clear();
-        snapshot.RegistryUsers.Clear();
-        snapshot.RegistryUsers.Add(
-            state.Registry.Users.Values.Select(user => new RegistryUser(user) { IsUnconfirmed = true }));
         return ClusterState.FromSnapshot(snapshot);
     }
 
@@ -43,11 +43,6 @@ public static class RestoredAccess
         var groups = accounts.Groups.Values.Where(group => confirm.Groups.Contains(group.Name))
             .Select(group => KeyValuePair.Create(group.Name, new Grantee(group) { IsUnconfirmed = false }));
         draft.Accounts = accounts with { Groups = accounts.Groups.SetItems(groups) };
-        foreach (var user in draft.Registry.Users.Values.Where(user => confirm.RegistryUsers.Contains(user.Name)))
-            draft.Put(draft.Registry with
-            {
-                Users = draft.Registry.Users.SetItem(user.Name, new RegistryUser(user) { IsUnconfirmed = false }),
-            });
         return null;
     }
 }

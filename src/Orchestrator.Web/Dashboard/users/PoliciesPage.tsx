@@ -15,6 +15,7 @@ import { routeStore } from "../ui/route";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
 import { allStacks, type Demands, describeDemands, readDemands, showDemands } from "./demands";
 import { readQuota, showQuota } from "./quotas";
+import { warnOf } from "./Resting";
 
 type Quota = Message<"Quota">;
 type Row = { stack: string; permits: string[]; quota?: Quota; used?: Quota; demands?: Demands };
@@ -131,7 +132,7 @@ function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
           label="Take back"
           title={`Take a permit from ${stack}`}
           command={({ permit }) => ["stack", "deny", stack, permit || "PERMIT"]}
-          run={({ permit = "" }) => callApi("Api/UpdatePolicy", { stack, deny: [permit] })}
+          run={async ({ permit = "" }) => warnOf("Services stop", await callApi("Api/UpdatePolicy", { stack, deny: [permit] }))}
         >
           <ChoiceField
             label="Permit"
@@ -140,7 +141,7 @@ function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
             required
           />
           <p>
-            Running replicas stay as they are, except in previews. Deployers cannot start new ones that need the permit.
+            Replicas that need the permit stop, unless the cluster's owner has applied them.
           </p>
         </Action>
       )}

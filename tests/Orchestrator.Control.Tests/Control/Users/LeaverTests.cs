@@ -1,4 +1,6 @@
+using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Control.Images;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 using Xunit;
@@ -73,6 +75,28 @@ public sealed class LeaverTests
         await bob.AskAsync("Accounts/AdoptAccess", "'names':['context:carol']");
         foreach (var caller in ofCarol)
             await caller.AskAsync("Api/ListStacks");
+    }
+
+    [Fact]
+    public async Task The_join_tokens_and_registry_users_of_a_revoked_maker_rest_too()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var (alice, _) = await cluster.SignAsync(cluster.Owner, "alice");
+        var token = (await alice.AskAsync("ClusterAccess/CreateJoinToken", "'joins':'CREDENTIAL_AGENT'"))["token"];
+        var request = ByteString.CopyFrom(new PendingCredentials().Request);
+        var join = new JoinRequest { Token = $"{token}", CertificateRequest = request };
+        var password = (await alice.AskAsync("Api/AddRegistryUser", "'name':'pusher'"))["password"];
+        var pusher = new RegistryIdentity { Name = "pusher", Password = $"{password}" };
+        var machine = new Joining.JoiningClient(cluster.Group.Channel(Role.Admin));
+        async Task JoinAsync() => await machine.JoinAsync(join, cancellationToken: ServerGroup.Deadline);
+
+        await cluster.Owner.AskAsync("ClusterAccess/Revoke", "'kind':'CREDENTIAL_ADMIN','name':'alice'");
+
+        Assert.Contains("orc token adopt join:", (await Assert.ThrowsAsync<RpcException>(JoinAsync)).Status.Detail);
+        Assert.Equal(RegistryRight.None, RegistryAccess.RightOf(cluster.State, pusher, 0));
+        await cluster.Owner.AskAsync("Accounts/AdoptAccess", "'all':true");
+        await JoinAsync();
+        Assert.Equal(RegistryRight.Pull, RegistryAccess.RightOf(cluster.State, pusher, 0));
     }
 
     [Fact]

@@ -70,7 +70,7 @@ public sealed class RestingTests
 
         Change(new ChangeAccounts { RemoveUser = "ann" });
 
-        Assert.Equal(["bob", "tidies"], Accounts.Contexts.Values.Select(context => context.Name).Order());
+        Assert.Equal(["bob", "tidies"], Accounts.Issued.Values.Select(context => context.Name).Order());
         Assert.Equal("token:child", Resting);
     }
 
@@ -142,7 +142,7 @@ public sealed class RestingTests
         var serial = $"{_cluster.State.Revision + 1:X32}";
         var context = Made(name, maker, 90 * DayMs);
         (context.Id, context.Kind, context.Origin) = (serial, LoginKind.Context, serial);
-        Change(new ChangeAccounts { PutContext = context });
+        Change(new ChangeAccounts { PutIssued = context });
         return new Login(context) { Id = "", Maker = null };
     }
 
