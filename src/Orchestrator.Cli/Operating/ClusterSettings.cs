@@ -73,7 +73,7 @@ internal static class ClusterSettings
     private static string DescribeError(string setting) => setting.Split('=', 2) switch
     {
         ["defaults", var set] => $"defaults: {DefaultKeys.FindSetError(set)}",
-        ["node-logins", _] => "node-logins: workers get only the logins that they need; leave the setting out",
+        ["node-logins", _] => $"got \"{setting}\"; expected no such setting: workers get only needed logins",
         _ => $"got \"{setting}\"; expected {FormOf(setting) ?? Accepted}",
     };
 

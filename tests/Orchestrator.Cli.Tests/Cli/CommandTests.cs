@@ -302,7 +302,7 @@ public sealed class CommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("subnet-pool=10.0.0.0/30", "subnet-pool=SUBNET from /8 to /22")]
-    [InlineData("node-logins=all", "only the logins that they need")]
+    [InlineData("node-logins=all", "no such setting: workers get only needed logins")]
     public async Task A_wrong_value_of_a_setting_is_answered_with_the_values_of_this_setting(string given, string right)
     {
         var (exitCode, _, error) = await _cluster.OrcAsync(["cluster", "set", given]);

@@ -46,11 +46,10 @@ public sealed class DrillTests
     [Fact]
     public void A_service_in_the_network_of_its_node_waits_for_both_permits()
     {
-        _cluster.Apply(Specs.Service("web").With(web =>
-        {
-            web.Networks.Clear();
-            web.NetworkMode = "host";
-        }));
+        var stack = Specs.Stack("shop", Specs.Service("web").With(web => web.NetworkMode = "host"));
+        stack.Services[0].Networks.Clear();
+        _cluster.Do(Specs.Put(stack));
+        _cluster.Settle();
         Assert.Contains("allow shop preview:outside preview:ports", _cluster.Live("web").Single().Message);
 
         Allow(Openings.OutsidePermit);
