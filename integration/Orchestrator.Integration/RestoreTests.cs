@@ -31,6 +31,10 @@ public sealed class RestoreTests : IAsyncLifetime
         (backup, password) = (await _lab.CopyToAsync("server1", backup), await _lab.CopyToAsync("server1", password));
         (await _lab.ScriptAsync(
             "start", "server1", "--restore", backup, "--restore-password-file", password)).Succeeded();
+        // The former admin.json rests after a restore.
+        var context = Path.Combine(_lab.Directory, "server1/data/admin.json");
+        await Wait.UntilAsync(() => File.Exists(context), "the new context");
+        File.WriteAllText(Path.Combine(_lab.Laptop, "admin.json"), File.ReadAllText(context));
         await Wait.UntilAsync("both nodes are ready", AreNodesReadyAsync);
         (await _lab.OrcAsync("service", "scale", "kept/web", "5", "--wait")).Succeeded();
         await requests.AssertNoneFailedAsync();

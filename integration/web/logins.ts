@@ -52,7 +52,7 @@ async function logInByProvider(page: Page, person: string, command: string[]): P
 }
 
 async function usePassword(): Promise<void> {
-  const invitation = await orc("user", "add", "alice", "--role", "shop=operator");
+  const invitation = await orc("user", "add", "alice", "--role", "shop=operator", "--accept", "used-name");
   const accept = startOrcAs("alice", "auth", "accept", "--servers", servers);
   accept.input.write(`${invitation}\n${password}\n${password}\n`);
   const totp = await accept.awaitPrinted(/app: (\w+)\n/);
@@ -94,7 +94,7 @@ async function useProvider(page: Page): Promise<void> {
   const settings = ["auth", "oidc", "set", issuer, "--client-id", "orc", "--client-secret-file", secretFile];
   await assert.rejects(orc(...settings), /certificate/);
   const command = (await orc(...settings, "--ca", certificate)).replace(/.*: orc /, "").split(" ");
-  await orc("user", "group", "set", "team bob", "--role", "shop=deployer");
+  await orc("user", "group", "set", "team bob", "--role", "shop=deployer", "--accept", "used-name");
   assert.match(await logInByProvider(page, "eve", command), /eve@example.com is in no group with a role/);
   assert.match(await logInByProvider(page, "bob", command), /as oidc:bob@example.com \(shop=deployer\)/);
   await page.goto(`${url}?code=a&state=forged`);

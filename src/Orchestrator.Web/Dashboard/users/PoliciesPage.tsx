@@ -132,7 +132,9 @@ function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
           label="Take back"
           title={`Take a permit from ${stack}`}
           command={({ permit }) => ["stack", "deny", stack, permit || "PERMIT"]}
-          run={async ({ permit = "" }) => warnOf("Services stop", await callApi("Api/UpdatePolicy", { stack, deny: [permit] }))}
+          run={async ({ permit = "" }) =>
+            warnOf("Services stop", await callApi("Api/UpdatePolicy", { stack, deny: [permit] }))
+          }
         >
           <ChoiceField
             label="Permit"
@@ -140,9 +142,7 @@ function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
             options={[["", "Choose…"], ...permits.map((one) => [one])]}
             required
           />
-          <p>
-            Replicas that need the permit stop, unless the cluster's owner has applied them.
-          </p>
+          <p>Replicas that need the permit stop, unless the cluster's owner has applied them.</p>
         </Action>
       )}
       {may("own") && <Demand stack={stack} demands={demands} />}

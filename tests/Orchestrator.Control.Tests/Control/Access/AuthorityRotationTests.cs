@@ -143,6 +143,7 @@ public sealed class AuthorityRotationTests
         Assert.NotEqual(0, BackupTimes.NextMs(store.State.Cluster!.Backups));
         await using var other = new ServerGroup();
         await other.AddAsync(other.Options() with { Restore = new RestoreOptions(place, request.Password) });
+        await new JsonCaller(other.Channel(Role.Admin)).AskAsync("Accounts/AdoptAccess", "'names':['context:admin']");
         var call = await RawCalls.CallAsync(other.Channel(admin.Identity.Current), Method("ListStacks"));
         Assert.Equal(StatusCode.OK, call.StatusCode);
     }

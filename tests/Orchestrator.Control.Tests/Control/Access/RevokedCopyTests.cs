@@ -38,7 +38,7 @@ public sealed class RevokedCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_stream_and_the_session_of_a_renewed_copy_end_and_its_token_is_named()
+    public async Task The_stream_and_the_session_of_a_renewed_copy_end_and_its_token_rests()
     {
         var first = await CreateAsync();
         var channel = _group.Channel(await RenewAsync(first));
@@ -58,7 +58,7 @@ public sealed class RevokedCopyTests : IAsyncLifetime
             async () => await watch.ResponseStream.ReadAllAsync(ServerGroup.Deadline).CountAsync(ServerGroup.Deadline));
         var state = _group.Servers[0].Store.State;
         Assert.True(state.Accounts.HasLostOrigin(state.Accounts.Logins[session.Login.Id], state.Access));
-        Assert.Contains(answer.Warnings, w => w.Contains("has made the token job", StringComparison.Ordinal));
+        Assert.Contains(answer.Warnings, w => w.Contains("token job rests", StringComparison.Ordinal));
     }
 
     [Fact]
