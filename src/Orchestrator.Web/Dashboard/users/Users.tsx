@@ -15,7 +15,7 @@ import { GrantFields } from "./GrantFields";
 import { readGrants, toRoleFlags } from "./grants";
 import { warnOf } from "./Resting";
 
-type Grantee = Message<"Grantee">;
+type Grantee = Pick<Message<"Grantee">, "name" | "grants">;
 
 const userColumns: Column<Message<"User">>[] = [
   textColumn("User", (user) => user.name),
