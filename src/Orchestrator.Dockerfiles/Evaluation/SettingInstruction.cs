@@ -8,6 +8,8 @@ namespace Orchestrator.Dockerfiles.Evaluation;
 /// <summary>Applies the instructions that change only the config of the image.</summary>
 internal static partial class SettingInstruction
 {
+    private const int MaxPorts = 200_000;
+
     /// <returns>The new config, and the text for the history.</returns>
     /// <exception cref="FormatException">A value is malformed.</exception>
     public static (ExecutionParameters Config, string History) Apply(
@@ -78,6 +80,8 @@ internal static partial class SettingInstruction
     private static List<string> Ports(Instruction instruction, Func<string, string> expand, char escape) =>
         [.. RawWords.Split(instruction.Value, escape)
             .SelectMany(w => expand(w).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).SelectMany(Ports)
+            .Select((port, index) => index < MaxPorts ? port
+                : throw new FormatException($"the ranges have more than {MaxPorts} ports together"))
             .Distinct()];
 
     /// <summary>Reads a port, a range of ports, or the form IP:HOST:PORT, whose first parts have no effect.</summary>

@@ -75,7 +75,7 @@ public sealed class StageEvaluation
     private DirectoryStep ChangeDirectory(Instruction instruction)
     {
         var path = ImagePath.Combine(Config.WorkingDir ?? "/", _arguments.Expand(instruction.Value, Config));
-        Config = Config with { WorkingDir = path };
+        Config = Config with { WorkingDir = _plan.Text.Add(path) };
         return new DirectoryStep(instruction.Line, instruction.Text, $"WORKDIR {path}", path);
     }
 
@@ -84,6 +84,9 @@ public sealed class StageEvaluation
         var before = Config;
         string Expand(string word) => _arguments.Expand(word, before);
         (Config, var history) = SettingInstruction.Apply(instruction, before, Expand, _plan.Dockerfile.Escape);
+        // A range of ports is short, but the history lists each of them.
+        if (instruction.Name == "EXPOSE")
+            _plan.Text.Add(history);
         if (instruction.Name == "ENV")
             _arguments.Override(
                 [.. ArgumentWords.ReadPairs(instruction, _plan.Dockerfile.Escape).Select(pair => Expand(pair.Key))]);

@@ -20,7 +20,8 @@ internal sealed class ShellPattern(string pattern)
     }
 
     /// <summary>Replaces the first match, or all matches. Each match is as long as possible.</summary>
-    public string Replace(string value, string replacement, bool replacesAll)
+    /// <param name="check">Gets the result while it grows.</param>
+    public string Replace(string value, string replacement, bool replacesAll, Action<StringBuilder> check)
     {
         var glob = new Glob(_parts);
         var beginning = new Glob([.. _parts.TakeWhile(p => !p.IsRepeated)]);
@@ -31,7 +32,7 @@ internal sealed class ShellPattern(string pattern)
             var rest = value.AsSpan(at);
             if (glob.Match(rest, isShortest: false) is > 0 and var length)
             {
-                result.Append(replacement);
+                check(result.Append(replacement));
                 at += length;
                 if (!replacesAll)
                     break;

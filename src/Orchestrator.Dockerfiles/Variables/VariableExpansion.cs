@@ -150,7 +150,7 @@ internal sealed class VariableExpansion
             _at++;
         var pattern = ReadUntil('/', true);
         var replacement = ReadUntil('}', true);
-        return new ShellPattern(pattern).Replace(value, replacement, replacesAll);
+        return new ShellPattern(pattern).Replace(value, replacement, replacesAll, CheckLength);
     }
 
     /// <summary>Reads a name, the number of an argument, or one of the shell's special characters.</summary>

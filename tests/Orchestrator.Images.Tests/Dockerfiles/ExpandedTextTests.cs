@@ -30,6 +30,27 @@ public sealed class ExpandedTextTests
         Assert.Contains("whether a variable contains itself", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("ARG B=${A//x/$A}", 1), InlineData("EXPOSE 1-65535", 100), InlineData("WORKDIR a", 100)]
+    [InlineData("EXPOSE 1-65535 1-65535 1-65535 1-65535", 1)]
+    public void Short_instructions_that_make_long_texts_are_refused(string instruction, int count)
+    {
+        var doubling = string.Concat(Enumerable.Repeat("ARG A=$A$A\n", 19));
+        var text = $"FROM scratch\nARG A=x\n{doubling}WORKDIR /$A\n"
+            + string.Join('\n', Enumerable.Repeat(instruction, count));
+        var plan = BuildPlan.Create(Dockerfile.Parse(text, "Dockerfile"), new BuildSettings());
+        var stage = plan.Begin(plan.Target, null);
+
+        var error = Assert.Throws<DockerfileException>(() =>
+        {
+            while (stage.Next() is not null)
+            {
+            }
+        });
+
+        Assert.InRange(error.Line, 23, 60);
+    }
+
     [Fact]
     public void Global_arguments_count_too()
     {
