@@ -15,6 +15,8 @@ internal sealed class SecretRendering(
     private readonly TemplateValues _values = new(
         replica.Stack, replica.Service, replica.Spec, replica.Slot, replica.ReplicaId, node);
 
+    private int _filledBytes;
+
     /// <exception cref="ContainerException">A template cannot be filled in.</exception>
     public byte[] Of(SecretMount mount)
     {
@@ -24,14 +26,26 @@ internal sealed class SecretRendering(
                 $"the servers did not send the content of {kind} {mount.Source}; apply the stack again");
         if (!content.Template)
             return content.Content.ToByteArray();
-        return FileTemplate.TryParse(content.Content.Span, out var template, out var error)
-            ? template.Render(p => ValueOf(mount, p)) : throw new ContainerException($"{mount.Source}: {error}");
+        if (!FileTemplate.TryParse(content.Content.Span, out var template, out var error))
+            throw new ContainerException($"{mount.Source}: {error}");
+        var filled = template.Render(p => ValueOf(mount, p), FileTemplate.MaxBytes - _filledBytes);
+        return (_filledBytes += filled.Length) <= FileTemplate.MaxBytes ? filled
+            : throw new ContainerException($"{mount.Source}: {FileTemplate.TooLarge}");
     }
 
     /// <summary>Returns the content of a <see cref="Keeping.SecretVariableFile"/>.</summary>
     /// <exception cref="ContainerException">A variable cannot be filled in.</exception>
-    public byte[] RenderVariables() =>
-        [.. replica.Spec.Container.SecretEnvironment.SelectMany(each => RenderVariable(each.Key, each.Value))];
+    public byte[] RenderVariables()
+    {
+        var all = new List<byte>();
+        foreach (var (name, text) in replica.Spec.Container.SecretEnvironment)
+        {
+            all.AddRange(RenderVariable(name, text));
+            if (all.Count > SecretEnvironment.MaxTotalBytes)
+                throw new ContainerException($"{SecretEnvironment.Key}: {SecretEnvironment.TooLarge}");
+        }
+        return [.. all];
+    }
 
     private byte[] RenderVariable(string name, string text)
     {

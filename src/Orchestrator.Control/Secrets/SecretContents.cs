@@ -13,26 +13,12 @@ internal sealed class SecretContents(
 
     public static bool IsBlank(ReadOnlySpan<byte> content) => content.TrimEnd("\r\n"u8).IsEmpty;
 
-    /// <summary>Returns an error for each variable that no program could get.</summary>
-    public List<string> FindVariableErrors() =>
-    [
-        .. from service in spec.Services
-           from name in service.Container.SecretEnvironment.Keys
-           let value = SecretEnvironment.Fill(service.Container, name, mount => Open(mount.Version) ?? [], _ => "")
-           let error = SecretEnvironment.FindValueError(name, value)
-           where error is not null
-           select $"service {service.Name}: {SecretEnvironment.Key}.{name}: {error}",
-    ];
-
-    /// <summary>Returns the names of the stack's own secrets that lose their contents.</summary>
-    public List<string> FindEmptied() =>
-    [
-        .. from old in Present
-           join next in spec.Secrets on (old.Kind, old.Name) equals (next.Kind, next.Name)
-           where next is { Kind: SecretKind.Secret, ExternalName: "" } && next.Version != old.Version
-           where Open(next.Version) is [] or [(byte)'\n'] && Open(old.Version) is { Length: > 1 }
-           select next.Name,
-    ];
+    /// <summary>Returns an error for each variable or template that no node could fill in.</summary>
+    public List<string> FindTemplateErrors()
+    {
+        var trial = new TemplateTrial(Open, spec.Secrets.Where(IsTemplate).Select(each => each.Version).ToHashSet());
+        return [.. spec.Services.SelectMany(trial.FindErrors, (service, error) => $"service {service.Name}: {error}")];
+    }
 
     /// <summary>Returns the secrets that are new and empty, and all secrets and configs that lose their contents.
     /// </summary>
@@ -45,7 +31,10 @@ internal sealed class SecretContents(
            select next,
     ];
 
-    private byte[]? Open(string version) =>
-        (sealedNow.FirstOrDefault(made => made.Version == version) ?? state.Secrets.GetValueOrDefault(version))
-            is { } stored ? key().Open(stored) : null;
+    private bool IsTemplate(SecretSpec secret) => Find(secret.Version)?.Template == true;
+
+    private byte[]? Open(string version) => Find(version) is { } stored ? key().Open(stored) : null;
+
+    private Secret? Find(string version) =>
+        sealedNow.FirstOrDefault(made => made.Version == version) ?? state.Secrets.GetValueOrDefault(version);
 }

@@ -64,7 +64,7 @@ internal sealed class StackResolver(
         Remark(FindingKind.GeneratedSecret, generated.Notes);
         RefuseAny(stored.KeepVersions(spec, state));
         var secrets = new SecretContents(spec, contents, state, key);
-        RefuseAny(secrets.FindVariableErrors());
+        RefuseAny(secrets.FindTemplateErrors());
         // The defaults depend on the volumes of the images and on the chosen ports.
         RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent));
         Remark(FindingKind.Routes, CheckRoutes(spec, state, contents));
@@ -93,7 +93,7 @@ internal sealed class StackResolver(
             Facts = new ChangeFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
-                EmptiedSecrets = secrets.FindEmptied(), EmptyContents = secrets.FindEmpty(), Remarks = remarks,
+                EmptyContents = secrets.FindEmpty(), Remarks = remarks,
             },
         };
     }

@@ -9,6 +9,11 @@ public sealed class FileTemplate
     public const string Accepted =
         TextTemplate.Fields + ", {{env \"NAME\"}}, {{secret \"NAME\"}} and {{config \"NAME\"}}";
 
+    /// <summary>The limit for all templates of a container when they are filled in.</summary>
+    public const int MaxBytes = 16 << 20;
+
+    public const string TooLarge = "the templates of a container may have 16 MiB together when they are filled in";
+
     private readonly TextTemplate _text;
 
     private FileTemplate(TextTemplate text) => _text = text;
@@ -41,9 +46,10 @@ public sealed class FileTemplate
         .Where(mount => IsNamed(mount, placeholder.Argument)).MinBy(mount => mount.Source != placeholder.Argument);
 
     /// <param name="value">Returns the value of a placeholder.</param>
-    public byte[] Render(Func<Placeholder, byte[]> value) =>
+    /// <param name="maxBytes">A result that is longer than this is incomplete.</param>
+    public byte[] Render(Func<Placeholder, byte[]> value, int maxBytes = MaxBytes) =>
         Encoding.Latin1.GetBytes(_text.Render(
-            p => p.IsForUrl ? string.Concat(value(p).Select(Escape)) : Encoding.Latin1.GetString(value(p))));
+            p => p.IsForUrl ? string.Concat(value(p).Select(Escape)) : Encoding.Latin1.GetString(value(p)), maxBytes));
 
     // Go's filter writes a plus for a space, which the password of a URL would keep as a plus.
     private static string Escape(byte value) =>

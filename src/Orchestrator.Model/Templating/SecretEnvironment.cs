@@ -11,6 +11,11 @@ public static class SecretEnvironment
 
     public const int MaxCount = 1000;
 
+    /// <summary>The kernel starts no program whose variables have more than this together.</summary>
+    public const int MaxTotalBytes = 2 << 20;
+
+    public const string TooLarge = "the variables are longer than 2 MiB together; let the program read files";
+
     // The kernel refuses to start a program with a longer variable.
     private const int MaxBytes = 128 * 1024 - 2;
 
@@ -32,7 +37,8 @@ public static class SecretEnvironment
             && word.TrimEnd() == "secret");
 
     /// <summary>Returns the value of a variable without errors. A content loses the line breaks at its end, because
-    /// editors add one, and images also drop it when they read a password from a file.</summary>
+    /// editors add one, and images also drop it when they read a password from a file. A value that is too long
+    /// stays incomplete, and <see cref="FindValueError"/> refuses it.</summary>
     /// <param name="read">Returns the content of one of the container's files.</param>
     /// <param name="textOf">Returns the value of any other placeholder.</param>
     public static byte[] Fill(
@@ -42,7 +48,7 @@ public static class SecretEnvironment
             ? read(FileTemplate.FindMount(container, each)!).AsSpan().TrimEnd("\r\n"u8).ToArray()
             : Encoding.UTF8.GetBytes(textOf(each));
         var text = Encoding.UTF8.GetBytes(container.SecretEnvironment[name]);
-        return FileTemplate.TryParse(text, out var template, out _) ? template.Render(ValueOf) : text;
+        return FileTemplate.TryParse(text, out var template, out _) ? template.Render(ValueOf, MaxBytes) : text;
     }
 
     /// <summary>Returns the reason why a program cannot get this value, or null.</summary>
@@ -75,5 +81,5 @@ public static class SecretEnvironment
     private static bool IsOfContent(Placeholder placeholder) => placeholder.Word is "secret" or "config";
 
     private static string Sample(string text) =>
-        TextTemplate.TryParse(text, inFile: true, out var template, out _) ? template.Render(_ => "secret") : text;
+        TextTemplate.TryParse(text, inFile: true, out var template, out _) ? template.Sample("secret") : text;
 }

@@ -21,6 +21,11 @@ public sealed class TemplateValues(
     /// </summary>
     public const string OwnName = "own-name";
 
+    /// <summary>The limit for all that <see cref="Fill"/> inserts for one replica.</summary>
+    public const int MaxBytes = 256 << 10;
+
+    private long _inserted;
+
     /// <summary>Returns the value of a placeholder, or null if it is not known yet. For example, the hostname of the
     /// node is known only when the replica has a node.</summary>
     public string? Of(Placeholder placeholder) => placeholder.Word switch
@@ -39,12 +44,16 @@ public sealed class TemplateValues(
     };
 
     /// <summary>Returns the text with a value in place of each placeholder. Returns null if a value is not known yet.
-    /// Text that is not a valid template stays as it is, because earlier releases accepted it.</summary>
+    /// Text that is not a valid template, or exceeds the limit, stays as it is, because earlier releases accepted it.
+    /// </summary>
     public string? Fill(string text)
     {
         if (!TextTemplate.IsTemplate(text) || !TextTemplate.TryParse(text, inFile: false, out var template, out _))
             return text;
-        return template.Placeholders.All(p => Of(p) is not null) ? template.Render(p => Of(p)!) : null;
+        if (template.Placeholders.Any(p => Of(p) is null))
+            return null;
+        _inserted += template.Placeholders.Sum(p => (long)Of(p)!.Length);
+        return _inserted > MaxBytes ? text : template.Render(p => Of(p)!, text.Length + MaxBytes);
     }
 
     private string FullName => spec.Labels.GetValueOrDefault(AloneLabel) == OwnName

@@ -45,13 +45,23 @@ public sealed partial class TextTemplate
         return error is null;
     }
 
-    public string Render(Func<Placeholder, string> value)
+    /// <summary>Returns the text with its values. It ends after the first value that makes it longer than
+    /// <paramref name="maxLength"/>, because a short template can repeat a large value many times.</summary>
+    public string Render(Func<Placeholder, string> value, int maxLength)
     {
-        var all = new StringBuilder();
+        var (all, values) = (new StringBuilder(), new Dictionary<Placeholder, string>());
         for (var i = 0; i < _placeholders.Count; i++)
-            all.Append(_texts[i]).Append(value(_placeholders[i]));
+        {
+            var each = _placeholders[i];
+            all.Append(_texts[i]).Append(values.TryGetValue(each, out var known) ? known : values[each] = value(each));
+            if (all.Length > maxLength)
+                return all.ToString();
+        }
         return all.Append(_texts[^1]).ToString();
     }
+
+    /// <summary>Returns the text with the same word in place of each placeholder.</summary>
+    public string Sample(string word) => string.Join(word, _texts);
 
     private TemplateError? Read(string text, bool inFile)
     {

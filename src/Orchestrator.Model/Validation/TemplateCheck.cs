@@ -10,10 +10,15 @@ public static class TemplateCheck
     public static IEnumerable<string> Errors(IEnumerable<ServiceSpec> services) =>
         from service in services
         where service.Container is not null
-        from text in Texts(service.Container)
-        let error = SpecTemplates.ErrorOf(text.Value)
-        where error is not null
-        select $"service {service.Name}: {text.Field}: {error}";
+        from error in Errors(service)
+        select $"service {service.Name}: {error}";
+
+    private static IEnumerable<string> Errors(ServiceSpec service) => !SpecTemplates.Fits(service)
+        ? [$"its placeholders insert more than {Amount.Bytes(TemplateValues.MaxBytes)}; use fewer, or shorter labels"]
+        : from text in Texts(service.Container)
+          let error = SpecTemplates.ErrorOf(text.Value)
+          where error is not null
+          select $"{text.Field}: {error}";
 
     // Returns the texts that may contain templates, with the names of their fields for error messages. Variables
     // are left out, because they may have templates for the program itself.

@@ -25,7 +25,17 @@ public sealed class SecretRenderingTests
     public void A_template_can_name_a_secret_by_its_target() =>
         Assert.Equal("hunter2", Rendered("{{secret \"login\"}}"));
 
-    private static string Rendered(string template)
+    [Fact]
+    public void A_template_that_repeats_a_large_value_is_refused()
+    {
+        var template = string.Concat(Enumerable.Repeat("{{secret \"pw\"}}", 50_000));
+
+        var refusal = Assert.Throws<ContainerException>(() => Rendered(template, new string('a', 400_000)));
+
+        Assert.Contains("16 MiB", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static string Rendered(string template, string secret = "hunter2")
     {
         var replica = new Assignment
         {
@@ -44,7 +54,7 @@ public sealed class SecretRenderingTests
                 },
             },
         };
-        var contents = new[] { (template, true), ("hunter2", false), ("{{.Task.Slot}}", false) }
+        var contents = new[] { (template, true), (secret, false), ("{{.Task.Slot}}", false) }
             .Select((c, i) => new SecretContent { Version = $"{i + 1}", Content = ByteString.CopyFromUtf8(c.Item1), Template = c.Item2 }).ToDictionary(c => c.Version);
         var rendering = new SecretRendering(replica, contents, new Node { Id = "n1", Hostname = "worker-1" });
         return Encoding.UTF8.GetString(rendering.Of(replica.Spec.Container.Secrets[0]));
