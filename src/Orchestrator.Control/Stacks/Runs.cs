@@ -42,7 +42,6 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         {
             start.ServiceId = service?.Id ?? throw Refusals.Invalid("run: neither a service nor an image is named");
             confinement.CheckStart(start.ServiceId);
-            warnings = [.. FindOverlaps(service, start)];
         }
         else
         {
@@ -108,11 +107,6 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             Warnings = { warnings }, Files = stack.Files,
         };
     }
-
-    private IEnumerable<string> FindOverlaps(Service job, StartRun start) =>
-        from id in job.Spec.Job?.Cron is { Overlap: Overlap.Forbid } ? job.Runs : []
-        where id != $"{job.Id}@{start.Suffix}" && store.State.Services.GetValueOrDefault(id)?.IsEndedRun() == false
-        select $"{id} has not ended, and this run starts beside it, because `overlap` holds only for the schedule";
 
     // Only servers may fill in files, versions and digests, because nodes trust them.
     private void Accept(ServiceSpec spec, Caller caller)

@@ -34,6 +34,8 @@ internal static class Runs
             return Refuse.Conflict($"service {job.Id}: the run was decided for its spec of revision {start.SpecRevision}, which is {job.SpecRevision} by now");
         if ((job is null ? Prepare(draft, start) : CheckJob(job)) is { } refusal)
             return refusal;
+        if (job is not null && start.Suffix.Length > 0 && MakeWay(draft, job) is { } overlap)
+            return overlap;
         var number = start.Suffix.Length > 0 ? 0 : NextNumber(draft, job!);
         var run = Of(job, start, number > 0 ? number.ToString(CultureInfo.InvariantCulture) : start.Suffix);
         if (draft.Service(run.Id) is not null)
@@ -107,6 +109,20 @@ internal static class Runs
     }
 
     public static Refusal NotOfRun(Service run) => Refuse.Invalid($"service {run.Id}: it is a run, which stays as it began; stop it or start another one");
+
+    // The leader decides this for scheduled runs. Two users can start runs at once, so only the log can order them.
+    private static Refusal? MakeWay(Draft draft, Service job)
+    {
+        if (draft.Level < FormatLevel.Eighth || job.Spec.Job?.Cron is not { Overlap: not Overlap.Allow } cron)
+            return null;
+        var active = job.Runs.Where(id => draft.Service(id) is { Removing: false } run && !run.IsEndedRun()).ToList();
+        if (cron.Overlap == Overlap.Forbid && active is [var first, ..])
+            return Refuse.Conflict(
+                $"service {job.Id}: {first} has not ended, and the job has `overlap: forbid`; wait for its end, or "
+                + "write `overlap: replace` or `overlap: allow`");
+        active.ForEach(id => Stop(draft, id));
+        return null;
+    }
 
     private static Service Of(Service? job, StartRun start, string suffix)
     {

@@ -103,16 +103,17 @@ public sealed class RunsTests
     }
 
     [Fact]
-    public async Task A_run_by_hand_names_the_one_that_it_overlaps()
+    public async Task A_run_by_hand_does_not_overlap_another()
     {
         await using var group = await ServerGroup.StartAsync(1);
         var (api, request) = (new ApiClient(group.Channel(Role.Admin)), new StartRunRequest { Service = "backup" });
         await api.ApplyStackAsync(new() { Spec = Stack("") }, cancellationToken: ServerGroup.Deadline);
 
         var first = await api.StartRunAsync(request, cancellationToken: ServerGroup.Deadline);
-        var second = await api.StartRunAsync(request, cancellationToken: ServerGroup.Deadline);
+        var refusal = await Assert.ThrowsAsync<RpcException>(
+            async () => await api.StartRunAsync(request, cancellationToken: ServerGroup.Deadline));
 
-        Assert.StartsWith(first.Run, Assert.Single(first.Warnings.Concat(second.Warnings)));
+        Assert.Contains($"{first.Run} has not ended", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
