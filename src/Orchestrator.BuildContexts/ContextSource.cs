@@ -19,6 +19,14 @@ public sealed class ContextSource(
 
     public bool Has(ByteString digest) => contents.ContainsKey(digest);
 
+    /// <summary>Returns the context without some files. Their contents can no longer be read either.</summary>
+    public ContextSource Without(IReadOnlySet<string> paths)
+    {
+        var kept = files.Where(file => !paths.Contains(file.Path.ToStringUtf8())).ToList();
+        var digests = kept.Select(file => file.Digest).ToHashSet();
+        return new ContextSource(kept, contents.Where(each => digests.Contains(each.Key)).ToDictionary(), open);
+    }
+
     /// <summary>Returns the content in parts. The last part can be empty.</summary>
     /// <exception cref="IOException">The file has become shorter since its digest was computed.</exception>
     /// <param name="skipped">The number of bytes at the start that are left out.</param>

@@ -1,6 +1,6 @@
 namespace Orchestrator.Compose;
 
-internal static class Spelling
+public static class Spelling
 {
     /// <summary>
     /// Returns the word that the author probably meant, or null if no word is similar enough. The word may differ from
@@ -10,7 +10,7 @@ internal static class Spelling
     {
         if (written.Length > 40)
             return null;
-        var best = words.Select(w => (Word: w, Edits: Distance(written, w))).MinBy(c => c.Edits);
+        var best = words.Select(w => (Word: w, Edits: Distance(written, w))).DefaultIfEmpty().MinBy(c => c.Edits);
         return best.Word is not null && best.Edits <= 2 && best.Edits * 2 < best.Word.Length ? best.Word : null;
     }
 

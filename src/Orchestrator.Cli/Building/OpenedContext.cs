@@ -30,5 +30,12 @@ internal sealed record OpenedContext(
         }
     }
 
+    /// <summary>Returns the context without some files, whatever its rules say.</summary>
+    public OpenedContext Without(IReadOnlySet<string> paths) => this with
+    {
+        Read = rules => Read(rules).Without(paths),
+        ReadSome = ReadSome is null ? null : (rules, wanted) => ReadSome(rules, wanted).Without(paths),
+    };
+
     public void Dispose() => Close?.Invoke();
 }

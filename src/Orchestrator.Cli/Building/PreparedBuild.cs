@@ -49,10 +49,10 @@ internal sealed class PreparedBuild : IDisposable
                 if (place.StartsWith(ImagePrefix, StringComparison.Ordinal))
                     options.Contexts[name] = place[ImagePrefix.Length..];
                 else
-                    opened.Add(contexts[name] = await opener.OpenAsync(place, cancellation));
+                    opened.Add(contexts[name] = Withhold(session, place, await opener.OpenAsync(place, cancellation)));
             options.FileContexts.Add(contexts.Keys);
             var (plan, unused) = Plan(options);
-            contexts[""] = main;
+            contexts[""] = Withhold(session, request.Context, main);
             options.SshIds.Add(request.SshSockets.Keys);
             await AddLoginsAsync(session, options, plan, cancellation);
             return new PreparedBuild(opened, JobOf(main.Dockerfile, options, contexts, request), unused);
@@ -65,6 +65,18 @@ internal sealed class PreparedBuild : IDisposable
     }
 
     public void Dispose() => _opened.ForEach(c => c.Dispose());
+
+    // Everybody who may pull an image can read its files, so a build gets a secret only if it asks for it.
+    private static OpenedContext Withhold(Session session, string place, OpenedContext context)
+    {
+        if (session.FindDecrypted?.Invoke(place) is not { Count: > 0 } decrypted)
+            return context;
+        var rules = context.Rules();
+        session.Warn(decrypted.Where(path => !rules.Ignores(path)).Order(StringComparer.Ordinal).Select(path =>
+            $"the build does not get the encrypted file {path}; name it in .dockerignore, and use `secrets` or "
+            + "`build.secrets` if a program needs it"));
+        return context.Without(decrypted);
+    }
 
     private static BuildJob JobOf(
         DockerfileSource dockerfile, BuildOptions options, Dictionary<string, OpenedContext> contexts,

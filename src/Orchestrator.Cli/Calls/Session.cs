@@ -40,6 +40,9 @@ internal sealed class Session(
     /// <summary>Gets the stack of a Git source once its paths have their places on the nodes.</summary>
     public Action<ComposeResult>? CheckSource { get; init; }
 
+    /// <summary>Returns the files below a directory that a Git source has decrypted. No build gets them.</summary>
+    public Func<string, IReadOnlySet<string>>? FindDecrypted { get; init; }
+
     /// <summary>The directory whose compose file names the stack of daily commands. Null means the current one.
     /// </summary>
     public string? Directory { get; init; }

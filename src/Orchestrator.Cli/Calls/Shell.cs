@@ -25,6 +25,9 @@ internal sealed class Shell(
     /// <inheritdoc cref="Session.CheckSource"/>
     public Action<ComposeResult>? CheckSource { get; init; }
 
+    /// <inheritdoc cref="Session.FindDecrypted"/>
+    public Func<string, IReadOnlySet<string>>? FindDecrypted { get; init; }
+
     /// <inheritdoc cref="Session.Directory"/>
     public string? Directory { get; init; }
 
@@ -75,7 +78,7 @@ internal sealed class Shell(
     public Session OpenSession(string? context, bool json) =>
         new Session(streams, () => connect(context), json, context, connectEngine, time ?? TimeProvider.System)
         {
-            LoadSource = LoadSource, CheckSource = CheckSource, Directory = Directory,
+            LoadSource = LoadSource, CheckSource = CheckSource, FindDecrypted = FindDecrypted, Directory = Directory,
         };
 
     private async Task<int> GuardedAsync(Func<Task<int>> run, CancellationToken cancellation)

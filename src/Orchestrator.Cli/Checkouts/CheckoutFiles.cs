@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Cli.LocalFiles;
+using Orchestrator.Compose;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
@@ -80,6 +81,25 @@ internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMa
         if (Directory.Exists(top))
             foreach (var (file, _) in LocalEntries.Walk(new DirectoryInfo(top), "."))
                 Check(root + file.FullName[_real.Length..]);
+    }
+
+    /// <summary>Returns the decrypted files below a directory, by their paths within it.</summary>
+    public HashSet<string> FindDecrypted(string directory)
+    {
+        var top = Check(directory) is { Length: > 0 } name ? $"{name}/" : "";
+        var below = _decrypted.Where(file => file.StartsWith(top, StringComparison.Ordinal));
+        return [.. below.Select(file => file[top.Length..])];
+    }
+
+    /// <summary>Returns whether a file is missing because Git ignores it. That tells nothing if a file with nearly the
+    /// same name is in the repository in spite of the rules.</summary>
+    public bool IsKeptOut(string path)
+    {
+        var directory = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        var real = Path.Combine(_real, Check(directory));
+        var names = Directory.Exists(real) ? new DirectoryInfo(real).EnumerateFiles().Select(file => file.Name) : [];
+        return MayBeIgnored(path) && !(Spelling.Nearest(Path.GetFileName(path), names) is { } similar
+            && MayBeIgnored($"{directory}/{similar}"));
     }
 
     /// <summary>Returns whether a .gitignore above the path names a part of it. It is more lenient than Git.</summary>

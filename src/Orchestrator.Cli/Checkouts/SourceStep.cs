@@ -54,7 +54,7 @@ internal static class SourceStep
         };
         var shell = new Shell(logged, _ => ForwardedServers.Open(order))
         {
-            LoadSource = report.Load, CheckSource = report.Check,
+            LoadSource = report.Load, CheckSource = report.Check, FindDecrypted = files.FindDecrypted,
         };
         try
         {

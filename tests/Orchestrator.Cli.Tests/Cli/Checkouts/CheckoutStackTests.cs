@@ -1,8 +1,11 @@
 using Google.Protobuf;
 using Orchestrator.Cli;
+using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Checkouts;
 using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Compose.Loading;
+using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Model;
 using Xunit;
 
@@ -225,6 +228,35 @@ public sealed class CheckoutStackTests : IDisposable
         _order.Variables.Add(new GitVariable { Name = "A", Value = "secret" });
 
         Assert.Equal(isReplaced, Load().Spec is not null);
+    }
+
+    [Theory, InlineData("", "other.env"), InlineData("*.env", "wbe.env")]
+    public void A_misspelled_file_of_the_stack_gets_no_variables(string ignored, string name)
+    {
+        Write(".gitignore", ignored);
+        Write("shop/web.env", "MODE=1");
+        Write("shop/compose.yaml", $"{Web}env_file: {name}");
+        _order.Variables.Add(new GitVariable { Name = "A", Value = "secret" });
+
+        Assert.Contains("there is no file", Errors());
+    }
+
+    [Fact]
+    public void A_context_lacks_the_decrypted_files_and_their_contents()
+    {
+        Write("shop/app/main.py", "code");
+        Write("shop/app/conf/keys.yaml", Marker);
+        Link("shop/linked", "app");
+        _order.Decrypted.Add(["shop/app/conf/keys.yaml", "shop/main.py"]);
+        var whole = new ContextOpener(Stream.Null, null, TimeProvider.System).OpenDirectory($"{Root}/shop/linked");
+
+        var context = whole.Without(new CheckoutFiles(Root, _order, _mask).FindDecrypted($"{Root}/shop/linked"));
+
+        Assert.All([context.Read(IgnoreRules.None), context.ReadSome!(IgnoreRules.None, WantedPaths.All)], source =>
+        {
+            Assert.Equal(["conf", "main.py"], source.Files.Select(file => file.Path.ToStringUtf8()));
+            Assert.False(source.Has(whole.Read(IgnoreRules.None).Files[1].Digest));
+        });
     }
 
     [Fact]
