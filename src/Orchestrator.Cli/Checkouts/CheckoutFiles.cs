@@ -103,7 +103,7 @@ internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMa
     }
 
     /// <summary>Returns whether a .gitignore above the path names a part of it. It is more lenient than Git.</summary>
-    public bool MayBeIgnored(string path)
+    private bool MayBeIgnored(string path)
     {
         var parts = Check(path).Split('/');
         return Enumerable.Range(0, parts.Length).Any(depth => ReadPatterns(parts[..depth]).Exists(pattern =>

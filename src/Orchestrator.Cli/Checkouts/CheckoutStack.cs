@@ -83,16 +83,14 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
         InRepository = DataPaths.Normalize($"{SharedPaths.Top}/{files.Check(path.Local)}"),
     };
 
-    // The variables for all stacks seldom have the passwords that the file in one stack's directory would have.
+    // A file whose name is misspelled, or that was moved, must not give its services all variables of the source.
     private bool MayReplace(string envFile, bool isRequired)
     {
-        var isUsual = Path.GetFileName(envFile) is ".env" or "stack.env";
-        if (!isRequired && !isUsual)
+        if (Path.GetFileName(envFile) is not (".env" or "stack.env") && !(isRequired && files.IsKeptOut(envFile)))
             return false;
-        if (stack.Directory is "" or "." || DataPaths.IsWithin(files.Check(envFile), stack.Directory))
-            return !SourceLayout.IsPattern(settings) || files.HasVariablesOnlyFor(stack.Name);
-        // A shared file that was moved must not give its services all variables of the source.
-        return isUsual || files.MayBeIgnored(envFile);
+        // The variables for all stacks seldom have the passwords that the file in one stack's directory would have.
+        var isOwn = stack.Directory is "" or "." || DataPaths.IsWithin(files.Check(envFile), stack.Directory);
+        return !isOwn || !SourceLayout.IsPattern(settings) || files.HasVariablesOnlyFor(stack.Name);
     }
 
     private static void Explained(string place, Action read)

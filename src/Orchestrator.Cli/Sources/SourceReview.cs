@@ -55,7 +55,8 @@ internal sealed class SourceReview(SourceStatus status, string[] stacks)
     {
         StackNeedKind.Variable => "Set the variables first, because permits may depend on them: "
             + $"orc git variables set {Name} FILE --stack STACK",
-        StackNeedKind.EnvFile => $"Give each stack its env_file: orc git variables set {Name} FILE --stack STACK",
+        StackNeedKind.EnvFile => "Check the name of each env_file. If .gitignore names it, or it is .env, run: "
+            + $"orc git variables set {Name} FILE --stack STACK",
         StackNeedKind.Permit => $"Grant the permits if you trust all who can push: {GrantCommand}",
         StackNeedKind.Network => "Create each network that no stack of the repository makes: orc network create NAME",
         StackNeedKind.Secret => "Create each secret: orc secret create NAME FILE",

@@ -185,7 +185,7 @@ public sealed class CheckoutStackTests : IDisposable
     [Theory]
     [InlineData("environment: [A=$A, 'B=${B:-b}', C]", "A")]
     [InlineData("user: ${A:?}", "A")]
-    [InlineData("env_file: db.env", "db.env")]
+    [InlineData("env_file: stack.env", "stack.env")]
     [InlineData("volumes: ['~/data:/data']", "HOME")]
     [InlineData("secrets: [s]\nsecrets: {s: {environment: A}}", "A")]
     [InlineData("secrets: [db-key]\nsecrets: {db-key: {file: key.txt}}", "SECRET_DB_KEY")]
