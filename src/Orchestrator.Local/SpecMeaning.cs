@@ -65,7 +65,7 @@ internal static class SpecMeaning
             Terminal = spec.Tty,
             Input = spec.StdinOpen ? ContainerInput.Open : ContainerInput.None,
             LogBytesMax = spec.Log?.MaxSizeBytes ?? 0,
-            LogFilesMax = spec.Log?.MaxFiles ?? 0,
+            LogFilesMax = spec.Log is { Discards: true } ? ContainerOptions.NoLogFiles : spec.Log?.MaxFiles ?? 0,
         };
     }
 

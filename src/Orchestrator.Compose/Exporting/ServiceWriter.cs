@@ -30,7 +30,7 @@ internal static class ServiceWriter
             { "x-orc-drain", stack.Writes(spec, DefaultKeys.Drain) ? TimeOrZero(spec.DrainMs) : Time(spec.DrainMs) },
             Isolation(container),
             Kernel(container, spec.Limits ?? new Resources()),
-            { "logging", new Section { { "options", Logging(container.Log ?? new LogOptions()) } } },
+            { "logging", Logging(container.Log ?? new LogOptions()) },
             { "labels", Map(container.Labels) },
             { "annotations", Map(container.Annotations) },
             DeployWriter.Write(spec, stack),
@@ -174,7 +174,10 @@ internal static class ServiceWriter
     private static YamlNode Ulimit(Ulimit limit) => limit.Soft == limit.Hard ? Number(limit.Soft)
         : new Section { { "soft", Number(limit.Soft) }, { "hard", Number(limit.Hard) } }.Node;
 
-    private static Section Logging(LogOptions log) => new Section
+    private static Section Logging(LogOptions log) =>
+        new Section { { "driver", If(log.Discards, "none") }, { "options", LogFiles(log) } };
+
+    private static Section LogFiles(LogOptions log) => new Section
     {
         { "max-size", Size(log.MaxSizeBytes) }, { "max-file", If(log.MaxFiles > 0, Invariant($"{log.MaxFiles}")) },
     };

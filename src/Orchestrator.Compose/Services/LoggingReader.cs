@@ -3,8 +3,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
 
-/// <summary>Reads logging. Whatever the driver is, nodes keep logs in rotated files. Only the size and number of these
-/// files can be set.</summary>
+/// <summary>Reads logging. Nodes keep logs in rotated files, or keep none.</summary>
 internal static class LoggingReader
 {
     private static readonly string[] s_noEffect = ["compress", "env", "env-regex", "labels", "labels-regex", "max-buffer-size", "mode", "path", "tag"];
@@ -19,10 +18,12 @@ internal static class LoggingReader
     {
         var choice = new Choice();
         s_keys.Read(field, choice);
-        if (choice.Driver is not ("" or "json-file" or "local"))
-            field.Warn(
-                $"the log driver \"{choice.Driver}\" is ignored: logs always stay on the node, and `orc logs` shows "
-                + "them; docs/recipes/telemetry.md shows how a collector sends them on");
+        if (choice.Driver == "none")
+            service.Container.Log = new LogOptions { Discards = true };
+        else if (choice.Driver is not ("" or "json-file" or "local"))
+            field.Nearest("driver").Refuse(
+                $"the log driver \"{choice.Driver}\" is not supported; write json-file, local or none; "
+                + "docs/recipes/telemetry.md shows how a collector sends logs on");
         else if (choice.Options is { } options)
             service.Container.Log = ReadOptions(options);
     }

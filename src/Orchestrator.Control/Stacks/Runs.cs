@@ -164,6 +164,8 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         (spec.Container.Healthcheck, spec.Container.Probes) = (null, null);
         spec.Container.PostStart.Clear();
         spec.Container.PreStop.Clear();
+        // The user reads the output of the run from its log.
+        spec.Container.Log = spec.Container.Log?.Discards == true ? null : spec.Container.Log;
         if (own.Container.EntrypointSet)
             spec.Container.Entrypoint.Clear();
         if (own.Container.CommandSet || own.Container.EntrypointSet)

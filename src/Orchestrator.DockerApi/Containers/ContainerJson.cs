@@ -154,7 +154,7 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
         (string Name, long? Value)[] options = [("max-size", log?.MaxSizeBytes), ("max-file", log?.MaxFiles)];
         return new()
         {
-            [driverField] = "local",
+            [driverField] = log is { Discards: true } ? "none" : "local",
             [optionsField] = Json.Map(options.Where(o => o.Value > 0), o => o.Name, o => $"{o.Value}"),
         };
     }

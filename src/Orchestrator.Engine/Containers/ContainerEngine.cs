@@ -328,7 +328,8 @@ public sealed class ContainerEngine : IDisposable
 
     private long LogBytesMax(Container container) => container.Record.LogBytesMax > 0 ? container.Record.LogBytesMax : _options.LogBytesMax;
 
-    private int LogFilesMax(Container container) => container.Record.LogFilesMax > 0 ? container.Record.LogFilesMax : _options.LogFilesMax;
+    private int LogFilesMax(Container container) =>
+        container.Record.LogFilesMax != 0 ? container.Record.LogFilesMax : _options.LogFilesMax;
 
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 

@@ -150,6 +150,9 @@ public sealed record ContainerOptions
     /// <summary>The size in bytes at which the log file is rotated. 0 means the engine's default.</summary>
     public long LogBytesMax { get; init; }
 
+    /// <summary>The value of <see cref="LogFilesMax"/> for a container whose output is not kept.</summary>
+    public const int NoLogFiles = -1;
+
     /// <summary>The largest number of log files of the container. 0 means the engine's default.</summary>
     public int LogFilesMax { get; init; }
 

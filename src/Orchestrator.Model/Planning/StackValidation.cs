@@ -24,6 +24,8 @@ public static class StackValidation
             return errors;
         if (TemplateCheck.Errors(spec.Services).ToList() is { Count: > 0 } unknown)
             return unknown;
+        if (state.FormatLevel < FormatLevel.Eighth && spec.Services.Any(each => each.Container.Log?.Discards == true))
+            return [LevelErrors.TooEarly("the log driver none")];
         if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
             return options;
         if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)

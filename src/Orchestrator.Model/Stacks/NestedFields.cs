@@ -93,7 +93,10 @@ internal static class NestedFields
     ];
 
     private static Setting[] Log(LogOptions log) =>
-        [("options.max-size", Size(log.MaxSizeBytes)), ("options.max-file", Number(log.MaxFiles))];
+    [
+        ("driver", log.Discards ? "none" : ""), ("options.max-size", Size(log.MaxSizeBytes)),
+        ("options.max-file", Number(log.MaxFiles)),
+    ];
 
     private static Setting[] Scale(Autoscale scale) =>
     [

@@ -5,7 +5,8 @@ namespace Orchestrator.Runtime.Keeping;
 
 /// <summary>
 /// A container's log on disk. The file is rotated by size: FILE becomes FILE.1, then FILE.2, and so on.
-/// <paramref name="maxFiles"/> is the number of files, FILE included. Only the log writer's thread may use this.
+/// <paramref name="maxFiles"/> is the number of files, FILE included. With a negative number, nothing is written.
+/// Only the log writer's thread may use this.
 /// </summary>
 public sealed class LogFile(string path, long maxBytes, int maxFiles) : IDisposable
 {
@@ -28,7 +29,7 @@ public sealed class LogFile(string path, long maxBytes, int maxFiles) : IDisposa
     {
         try
         {
-            while (records.Length > 0)
+            while (records.Length > 0 && maxFiles >= 0)
             {
                 _file ??= Open();
                 var fitting = Fitting(records);

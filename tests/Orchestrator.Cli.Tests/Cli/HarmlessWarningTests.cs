@@ -16,7 +16,7 @@ public sealed class HarmlessWarningTests
             image: nginx
             container_name: site
             volumes: ["data:/data:z"]
-            logging: {driver: syslog}
+            mem_swappiness: 10
         volumes: {data: {}}
         """;
 
@@ -32,6 +32,6 @@ public sealed class HarmlessWarningTests
         Assert.Equal(0, await shell.RunAsync(["compose", "config", "-f", "-", "-n", "shop"]));
 
         Assert.Equal(4, Encoding.UTF8.GetString(error.ToArray()).Split("warning: ").Length - 1);
-        Assert.Contains("syslog", Assert.Single(reported));
+        Assert.Contains("mem_swappiness", Assert.Single(reported));
     }
 }

@@ -47,6 +47,13 @@ public sealed class ContainerLogTests : IDisposable
         Assert.Equal(Enumerable.Range(kept[0], kept.Count), kept);
     }
 
+    [Fact]
+    public void A_log_without_files_writes_nothing()
+    {
+        Feed(["a password\n"], maxBytes: 1000, maxFiles: -1);
+        Assert.Empty(Directory.GetFiles(_directory));
+    }
+
     private void Feed(IEnumerable<string> chunks, long maxBytes, int maxFiles)
     {
         using var writer = new LogWriter();

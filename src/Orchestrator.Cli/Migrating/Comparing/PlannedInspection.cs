@@ -58,7 +58,7 @@ internal static class PlannedInspection
         ["LogConfig"] = Json.One("Config", new JsonObject
         {
             ["max-size"] = $"{spec.Log?.MaxSizeBytes}", ["max-file"] = $"{spec.Log?.MaxFiles}",
-        }),
+        }).With(Json.One("Type", spec.Log?.Discards == true ? "none" : "")),
     };
 
     private static JsonObject WriteLimits(ServiceSpec service)

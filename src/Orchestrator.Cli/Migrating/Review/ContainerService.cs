@@ -149,9 +149,12 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
     private static string? WriteRestart(RequestJson policy) => policy["Name"].Text != "on-failure" ? null
         : string.Create(CultureInfo.InvariantCulture, $"on-failure:{policy["MaximumRetryCount"].Number}");
 
+    /// <summary>The cluster refuses other drivers, so the review names them as a difference.</summary>
+    public static bool IsKept(string logDriver) => logDriver is "json-file" or "local" or "none";
+
     private static JsonObject? WriteLogging(RequestJson log) => (log["Type"].Text, log["Config"].Map) switch
     {
         ("json-file" or "local", { Count: 0 }) => null,
-        var (driver, options) => Section(("driver", driver), ("options", Pairs(options))),
+        var (driver, options) => IsKept(driver) ? Section(("driver", driver), ("options", Pairs(options))) : null,
     };
 }

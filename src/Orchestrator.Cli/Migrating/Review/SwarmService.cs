@@ -30,7 +30,9 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
             ("network_mode", isHost ? "host" : null),
             ("networks",
                 Json.Map(networks, each => draft.AddNetwork(each.Network), each => WriteAliases(each.Attachment))),
-            ("logging", ServiceSection.WriteLogging(task["LogDriver"])), ("deploy", WriteDeploy())) ?? []);
+            ("logging", WriteLogging(task["LogDriver"])), ("deploy", WriteDeploy())) ?? []);
+        if (isHost)
+            service.Remove("hostname");
         Describe();
         return service;
     }
@@ -82,6 +84,10 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
             draft.Notes.Add($"secret {name} is a template; all replicas get the text that one task has now");
         return draft.AddSecret(name);
     }
+
+    private static JsonObject? WriteLogging(RequestJson driver) =>
+        driver["Name"].Text is var name && (name.Length == 0 || ContainerService.IsKept(name))
+            ? ServiceSection.WriteLogging(driver) : null;
 
     private JsonObject WriteDeploy()
     {

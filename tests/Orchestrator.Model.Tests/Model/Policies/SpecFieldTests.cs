@@ -50,7 +50,7 @@ public sealed class SpecFieldTests
         ServiceSpec: default_keys has_lease
         StackSpec: defaults
         Ulimit: soft hard
-        LogOptions: max_size_bytes max_files
+        LogOptions: max_size_bytes max_files discards
         Device: target permissions
         Healthcheck: test interval_ms timeout_ms retries start_period_ms start_interval_ms
         Probes: startup readiness liveness

@@ -52,7 +52,7 @@ public sealed class PreviewFieldTests
         kept GrpcProbe: port service
         limited Ulimit: name
         kept Ulimit: soft hard
-        kept LogOptions: max_size_bytes max_files
+        kept LogOptions: max_size_bytes max_files discards
         kept Resources: nano_cpus memory_bytes pids memory_swap_bytes memory_reservation_bytes cpuset_cpus cpuset_mems
         limited Resources: cpu_shares blkio_weight generic
         searched MountSpec: target
