@@ -21,6 +21,7 @@ public sealed class RouteOptionTests(Lab lab) : LabTest
                 <<: *server
                 expose: [80]
                 labels:
+                  traefik.enable: "true"
                   traefik.http.routers.web.rule: Host(`{{Name}}.test`)
                   traefik.http.routers.web.middlewares: login,check,path
                   traefik.http.middlewares.login.basicauth.users: "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="

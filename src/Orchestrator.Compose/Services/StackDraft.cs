@@ -30,6 +30,12 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// <summary>Returns how Traefik's labels are treated.</summary>
     public Func<string> TraefikMode { get; set; } = () => "";
 
+    /// <summary>True if the file has chosen that, and not the cluster.</summary>
+    public bool HasOwnTraefikMode { get; set; }
+
+    /// <summary>The services whose labels for Traefik make no routes, because they have <c>x-orc-http</c>.</summary>
+    public List<string> IgnoredLabels { get; } = [];
+
     public List<LinkReader.Link> Links { get; } = [];
 
     public List<SidecarReader.Link> Sidecars { get; } = [];

@@ -60,7 +60,7 @@ internal static class StackReader
     private static void ReadTraefikMode(Field field, StackDraft draft)
     {
         var mode = field.OneOf([.. RouteFacts.LabelModes]) ?? "";
-        draft.TraefikMode = () => mode;
+        (draft.TraefikMode, draft.HasOwnTraefikMode) = (() => mode, true);
     }
 
     private static void ReadServices(Field services, StackDraft draft)

@@ -35,8 +35,8 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
         List<LabelGroup> middlewares = [.. services.SelectMany(s => s.Labels.Middlewares)];
         open.ForEach(service => reader.Translate(service.Labels, middlewares, obstacle));
         reader.Compare();
-        var isOptIn = services.Exists(service => service.Labels.IsEnabled);
-        open.ForEach(service => reader.CheckReach(service.Draft, service.Labels, isOptIn));
+        var doubt = Exposure.FindDoubt(stack, services.Select(service => service.Labels));
+        open.ForEach(service => reader.CheckReach(service.Draft, service.Labels, doubt));
         open.ForEach(service => reader.Finish(service.Draft, service.Labels));
     }
 
@@ -73,7 +73,7 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
     }
 
     // Traefik's own settings decide which labels count, and a router that it has ignored may be an unprotected one.
-    private void CheckReach(ServiceDraft draft, LabelledService service, bool isOptIn)
+    private void CheckReach(ServiceDraft draft, LabelledService service, string? doubt)
     {
         var (ofSwarm, ofContainer) = (RulesIn(draft.Spec.Labels.Keys), RulesIn(draft.Container.Labels.Keys));
         if (ofSwarm.Count > 0 && ofContainer.Except(ofSwarm).FirstOrDefault() is { } rule)
@@ -81,10 +81,10 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
                 "Traefik reads either labels or deploy.labels, and they have different routers; remove one set");
         if (!makesRoutes || _failed.Contains(service))
             return;
-        if (isOptIn && !service.IsEnabled && service.Routers.Count > 0)
-            service.Place.Warn(
-                "the service gets routes, although it lacks the label traefik.enable=true of the others; add "
-                + "traefik.enable=false if it must stay private");
+        if (doubt is not null && !service.IsEnabled && service.Routers.Count > 0)
+            service.Place.RefuseKey(
+                $"the service has a router without the label traefik.enable, and {doubt}; add traefik.enable=true to "
+                + "publish it, or traefik.enable=false if it must stay private");
         foreach (var router in _routers.Where(router => router.Service == service))
             if (Check(router).Exists(route => route.Host[0] == '*' && route.IsProtected()))
                 router.Rule.Field.Warn(

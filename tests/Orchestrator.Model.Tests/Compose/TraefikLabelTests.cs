@@ -116,12 +116,19 @@ public sealed class TraefikLabelTests
         Assert.Contains("either labels or deploy.labels", Assert.Single(result.Errors).Message);
     }
 
-    [Fact]
-    public void A_service_that_Traefik_may_have_left_out_gets_a_warning()
+    [Theory]
+    [InlineData("routes", "labels: [traefik.enable=true]"), InlineData("", "init: true")]
+    [InlineData("routes", "command: [--providers.docker.exposedByDefault=false]")]
+    [InlineData("routes", "environment: {TRAEFIK_PROVIDERS_SWARM_EXPOSEDBYDEFAULT: 'false'}")]
+    public void A_service_that_Traefik_may_have_left_out_is_refused(string ownMode, string other)
     {
-        var result = Load("routes", [], "  other: {image: a, labels: [traefik.enable=true]}");
+        var text = $"x-orc-traefik: {ownMode}\n{Service}    labels: ['traefik.http.routers.r.rule=Host(`a`)']\n"
+            + $"  other: {{image: a, {other}}}";
 
-        Assert.Contains(result.Warnings, warning => warning.Message.Contains("if it must stay private"));
+        var result = ComposeFiles.Of(("compose.yaml", text))
+            .Load(request => request with { TraefikLabels = () => "routes" });
+
+        Assert.Contains("traefik.enable=false if it must stay private", Assert.Single(result.Errors).Message);
     }
 
     [Fact]
@@ -135,7 +142,7 @@ public sealed class TraefikLabelTests
     private static ComposeResult Load(string mode, string[] labels, string more = "")
     {
         var all = labels.Append("routers.r.rule=Host(`a`)").DistinctBy(label => label.Split('=')[0])
-            .Select(label => "traefik.http." + label.Replace("$", "$$"));
+            .Select(label => "traefik.http." + label.Replace("$", "$$")).Append("traefik.enable=true");
         return ComposeFiles.Of(("compose.yaml", $"{Service}    labels: {JsonSerializer.Serialize(all)}\n{more}"))
             .Load(request => request with { TraefikLabels = () => mode });
     }
