@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Orchestrator.Model;
 
@@ -35,9 +36,14 @@ internal static class SourceFile
     {
         if (stream.CanSeek && stream.Length > MaxBytes)
             return (null, TooLarge(Amount.Bytes(stream.Length)));
-        var buffer = new byte[MaxBytes + 1];
-        var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        return length > MaxBytes ? (null, TooLarge($"more than {Amount.Bytes(MaxBytes)}")) : Decode(buffer.AsSpan(0, length));
+        // A project can name a small file many thousand times.
+        var buffer = ArrayPool<byte>.Shared.Rent(MaxBytes + 1);
+        var length = stream.ReadAtLeast(buffer.AsSpan(0, MaxBytes + 1), MaxBytes + 1, throwOnEndOfStream: false);
+        var result = length > MaxBytes ? (null, TooLarge($"more than {Amount.Bytes(MaxBytes)}"))
+            : Decode(buffer.AsSpan(0, length));
+        buffer.AsSpan(0, length).Clear();
+        ArrayPool<byte>.Shared.Return(buffer);
+        return result;
     }
 
     private static (string? Text, string? Error) Decode(ReadOnlySpan<byte> bytes)

@@ -25,6 +25,25 @@ internal readonly record struct Field(string Path, string Key, Position KeyAt, Y
     /// </summary>
     public Func<string, string?> Lookup => Node.At.Origin!.Lookup;
 
+    /// <summary>Returns the value of a variable that this field passes on as a whole, or null.</summary>
+    public string? TakeVariable(string name)
+    {
+        var value = Lookup(name);
+        Spend(value?.Length ?? 0);
+        return value;
+    }
+
+    /// <inheritdoc cref="Budget.Spend"/>
+    public void Spend(long bytes) => Report.Spend(KeyAt, Path, bytes);
+
+    /// <summary>Tells the cluster which variables have left nothing in this value.</summary>
+    /// <param name="isOnlyName">True if the file names the variable without a value.</param>
+    public void NoteGaps(IEnumerable<Gap> gaps, string text, bool isOnlyName = false)
+    {
+        foreach (var gap in gaps)
+            Report.NoteGap(Node.At, Path, gap, text, isOnlyName);
+    }
+
     /// <summary>Makes a relative path absolute. Files that are included or extended have their own directory, at which
     /// their paths begin.</summary>
     public string PathOf(string path) => Node.At.Origin!.PathOf(path);

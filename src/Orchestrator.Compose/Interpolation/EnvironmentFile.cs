@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Orchestrator.Compose.Yaml;
 
@@ -8,11 +7,13 @@ namespace Orchestrator.Compose.Interpolation;
 /// Reads <c>.env</c> and <c>env_file</c>, with a variable <c>NAME=value</c> in each line. Text in '...' is literal, and
 /// text in "..." may have escapes. Both may span lines. A # begins a comment at the start of a line, or after a space
 /// in a value. Variables are expanded except in '...'. A name without = gets its value from the environment. With the
-/// option <c>format: raw</c>, everything after = is literal.
+/// option <c>format: raw</c>, everything after = is literal. No message quotes a line, because it may be a part of a
+/// key.
 /// </summary>
 internal sealed class EnvironmentFile
 {
-    private static readonly SearchValues<char> s_notInNames = SearchValues.Create(" \t\"'$\0");
+    // Tools for Base64 break their output into lines of 64 or 76 characters.
+    private const int MinWrappedLength = 60;
 
     private readonly string _text;
     private readonly Func<string, string?> _lookup;
@@ -21,6 +22,7 @@ internal sealed class EnvironmentFile
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
     private int _at;
     private int _line = 1;
+    private bool _followsWrapped;
 
     private EnvironmentFile(
         string text, Func<string, string?> lookup, Report report, IReadOnlyDictionary<string, string>? earlier)
@@ -41,6 +43,7 @@ internal sealed class EnvironmentFile
         string text, Func<string, string?> lookup, Report report,
         IReadOnlyDictionary<string, string>? earlier = null, bool raw = false)
     {
+        report.Spend(new Position(1, 1), "", text.Length);
         var file = new EnvironmentFile(text, lookup, report, earlier);
         while (file._at < file._text.Length)
             file.ReadEntry(raw);
@@ -52,6 +55,13 @@ internal sealed class EnvironmentFile
     private void ReadEntry(bool raw)
     {
         SkipBlanks();
+        var followsWrapped = _followsWrapped;
+        _followsWrapped = false;
+        if (followsWrapped && IsRestOfKey(PeekLine()))
+        {
+            Refuse("looks like the rest of the value above; put that value on one line, or in quotes");
+            return;
+        }
         if (_at >= _text.Length || _text[_at] is '\n' or '#')
         {
             ReadLine();
@@ -61,6 +71,7 @@ internal sealed class EnvironmentFile
         if (name is null)
             return;
         var separated = _at < _text.Length && _text[_at] is '=' or ':';
+        _followsWrapped = separated && PeekLine()[1..] is { Length: >= MinWrappedLength } rest && rest.All(IsBase64);
         if (!separated)
             TakeFromEnvironment(name);
         else if (raw)
@@ -78,21 +89,35 @@ internal sealed class EnvironmentFile
         while (_at < _text.Length && _text[_at] is not ('=' or ':' or '\n' or '#'))
             _at++;
         var name = _text[start.._at].TrimEnd();
-        if (name.Length > 0 && !name.AsSpan().ContainsAny(s_notInNames))
+        if (name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '.' or '-' or '[' or ']'))
             return name;
-        _report.Error(Here, "", $"got \"{Shorten(name)}\"; expected NAME=VALUE, or a comment that begins with #");
-        ReadLine();
+        Refuse("is no variable; expected NAME=VALUE with letters, digits, _, . or - in the name, or a comment that "
+            + "begins with #; put a value with several lines in quotes");
         return null;
     }
 
+    private void Refuse(string problem)
+    {
+        _report.Error(Here, "", $"the line {problem}");
+        ReadLine();
+    }
+
+    private static bool IsBase64(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '+' or '/';
+
+    // A name of a variable has letters of one case, and Base64 nearly always has both.
+    private static bool IsRestOfKey(string line) => line.TrimEnd('=') is { Length: > 0 } text && text.All(IsBase64)
+        && (line.EndsWith("==", StringComparison.Ordinal) || text.Length >= MinWrappedLength
+            || (text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiLetterUpper)));
+
     private void TakeFromEnvironment(string name)
     {
-        var at = Here;
-        ReadLine();
-        if (_lookup(name) is { } value)
+        var value = _lookup(name);
+        _report.Spend(Here, name, value?.Length ?? 0);
+        if (value is not null)
             Set(name, value);
         else
-            _report.NoteUnset(at, name, name, $"{name}=");
+            _report.Notes.Gaps.AddAbsent(name);
+        ReadLine();
     }
 
     private void ReadValue(string name)
@@ -129,7 +154,7 @@ internal sealed class EnvironmentFile
         _at = end + 1;
         var rest = ReadLine().Trim();
         if (rest.Length > 0 && rest[0] != '#')
-            _report.Error(at, "", $"got \"{Shorten(rest)}\" after the quoted value of {name}; nothing but a comment may follow");
+            _report.Error(at, name, "has more text after its closing quote; nothing but a comment may follow");
         else if (quote == '\'')
             Set(name, inner.Replace("\\'", "'", StringComparison.Ordinal));
         else
@@ -151,27 +176,41 @@ internal sealed class EnvironmentFile
     private void SetExpanded(string name, Position at, string value)
     {
         var expansion = Template.Expand(
-            value, v => _lookup(v) ?? _values.GetValueOrDefault(v) ?? _earlier?.GetValueOrDefault(v));
-        if (expansion.Error is { } error)
+            value, v => _lookup(v) ?? _values.GetValueOrDefault(v) ?? _earlier?.GetValueOrDefault(v),
+            bytes => _report.Spend(at, name, bytes));
+        if (expansion.Required is { } required)
+            _report.NoteMissing(at, name, required);
+        if ((expansion.Error ?? FindCut(value, expansion)) is { } error)
             _report.Error(at, name, error);
-        foreach (var missing in expansion.Missing)
-            _report.NoteMissing(at, name, missing);
-        foreach (var unset in expansion.Unset)
-        {
-            _report.Warn(at, name, $"the variable {unset} is not set, so an empty text is used");
-            _report.NoteUnset(at, name, unset, expansion.Value);
-        }
-        foreach (var empty in expansion.Empty)
-            _report.NoteEmpty(at, name, empty, expansion.Value);
+        else if (!ReferenceEquals(value, expansion.Value))
+            NoteGaps(name, at, expansion);
         Set(name, expansion.Value);
+    }
+
+    // Only a whole value such as $NAME is plainly meant as a variable.
+    private static string? FindCut(string value, Expansion expansion) =>
+        expansion.Gaps.Any(gap => gap is { IsBare: true, IsSet: false }
+            && (value.Length != gap.Name.Length + 1 || gap.Name.Any(char.IsAsciiLetterLower)))
+            ? "has a $ before a name that is not set, so a part of the value would be lost; put the value in single "
+                + "quotes, or write ${NAME} for a variable"
+            : null;
+
+    private void NoteGaps(string name, Position at, Expansion expansion)
+    {
+        _report.Notes.Gaps.AddVariable(name, expansion);
+        foreach (var gap in expansion.Gaps.Where(gap => !gap.IsSet))
+            _report.WarnOfUnset(at, name, gap.Name);
     }
 
     private void Set(string name, string value)
     {
         if (value.Contains('\0', StringComparison.Ordinal))
             _report.Error(Here, name, "contains a NUL character, which cannot be passed to a process");
+        _report.Spend(Here, name, Budget.ItemBytes);
         _values[name] = value;
     }
+
+    private string PeekLine() => _text[_at..(_text.IndexOf('\n', _at) is >= 0 and var end ? end : _text.Length)];
 
     private string ReadLine()
     {
@@ -234,6 +273,4 @@ internal sealed class EnvironmentFile
         '$' => "$$",
         _ => $"\\{escaped}",
     };
-
-    private static string Shorten(string text) => text.Length <= 40 ? text : text[..40] + "...";
 }

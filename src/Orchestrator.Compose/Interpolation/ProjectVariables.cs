@@ -72,8 +72,6 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
         var (text, error) = SourceFile.Read(request.Open, path);
         if (error is not null || (text is null && isNamed))
             own.Error(default, "", error ?? "there is no such file");
-        if (text is not null)
-            report.Notes.VariableFiles.Add(Path.GetFileName(path));
         return EnvironmentFile.Read(text ?? "", lookup, own, earlier);
     }
 

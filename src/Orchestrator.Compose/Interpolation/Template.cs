@@ -1,24 +1,12 @@
 using System.Text;
+using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Interpolation;
 
 /// <summary>
-/// The result of expanding the variables in a text. <see cref="Error"/> is null if there was no error.
-/// <see cref="Unset"/> lists variables that are not set and were replaced by an empty text.
-/// </summary>
-internal sealed record Expansion(string Value, string? Error, IReadOnlyList<string> Unset)
-{
-    /// <summary>The variables that the text needs, including a required one that has caused the error.</summary>
-    public IReadOnlyList<string> Missing { get; init; } = [];
-
-    /// <summary>The variables that are set, but empty.</summary>
-    public IReadOnlyList<string> Empty { get; init; } = [];
-}
-
-/// <summary>
 /// Expands variables: <c>$V ${V} ${V:-d} ${V-d} ${V:?e} ${V?e} ${V:+r} ${V+r}</c>, where the texts d, e and r may
 /// contain variables. <c>$$</c> becomes a single dollar sign. A dollar sign before any other text stays as it is. The
-/// values of variables are not expanded again.
+/// values of variables are not expanded again. No error quotes the text, because it may be a password.
 /// </summary>
 internal sealed class Template
 {
@@ -26,25 +14,29 @@ internal sealed class Template
 
     private readonly string _text;
     private readonly Func<string, string?> _lookup;
-    private readonly List<string> _unset = [], _required = [], _empty = [];
+    private readonly Action<long> _spend;
+    private readonly List<Gap> _gaps = [];
+    private readonly List<(string Name, string Value)> _used = [];
     private int _at;
-    private string? _error;
+    private string? _error, _required;
 
-    private Template(string text, Func<string, string?> lookup)
+    private Template(string text, Func<string, string?> lookup, Action<long> spend)
     {
         _text = text;
         _lookup = lookup;
+        _spend = spend;
     }
 
-    public static Expansion Expand(string text, Func<string, string?> lookup)
+    /// <param name="spend">Gets the length of each value before it is inserted.</param>
+    public static Expansion Expand(string text, Func<string, string?> lookup, Action<long> spend)
     {
         if (!text.Contains('$', StringComparison.Ordinal))
-            return new Expansion(text, null, []);
-        var template = new Template(text, lookup);
+            return new Expansion(text, null);
+        var template = new Template(text, lookup, spend);
         var value = template.ReadText(nesting: 0, live: true);
-        return new Expansion(value, template._error, template._unset)
+        return new Expansion(value, template._error)
         {
-            Missing = [.. template._unset, .. template._required], Empty = template._empty,
+            Gaps = template._gaps, Used = template._used, Required = template._required,
         };
     }
 
@@ -60,10 +52,14 @@ internal sealed class Template
         while (_error is null && _at < _text.Length && !(nesting > 0 && open == 0 && _text[_at] == '}'))
         {
             open += _text[_at] == '{' ? 1 : _text[_at] == '}' ? -1 : 0;
-            if (_text[_at] == '$')
-                result.Append(ReadDollar(nesting, live));
-            else
+            if (_text[_at] != '$')
+            {
                 result.Append(_text[_at++]);
+                continue;
+            }
+            var value = ReadDollar(nesting, live);
+            _spend(value.Length);
+            result.Append(value);
         }
         return result.ToString();
     }
@@ -75,7 +71,9 @@ internal sealed class Template
             return "$";
         if (TrySkip("{"))
             return ReadBraced(start, nesting, live);
-        return ReadName() is { } name ? ValueOf(name, live) : "$";
+        var isInWord = start > 0 && char.IsAsciiLetterOrDigit(_text[start - 1]);
+        return ReadName() is { } name
+            ? ValueOf(new Gap(name, IsSet: false) { IsBare = true, IsInWord = isInWord }, live) : "$";
     }
 
     private string ReadBraced(int start, int nesting, bool live)
@@ -83,53 +81,46 @@ internal sealed class Template
         if (nesting == MaxNesting)
             return Fail($"variables are nested deeper than {MaxNesting} levels");
         if (ReadName() is not { } name)
-            return Fail(
-                $"\"{Excerpt(start)}\" is not the name of a variable; write ${{NAME}}, or $$ if you mean a dollar "
-                + "sign");
+            return Fail(start, "has no name of a variable; write ${NAME}");
         var value = ReadModifier(start, name, nesting, live);
-        if (_error is null && !TrySkip("}"))
-            return Fail($"\"{Excerpt(start)}\" has no closing }}; add it, or write $$ if you mean a dollar sign");
-        return value;
+        return _error is null && !TrySkip("}") ? Fail(start, "has no closing }; add it") : value;
     }
 
     private string ReadModifier(int start, string name, int nesting, bool live)
     {
+        var gap = new Gap(name, IsSet: false);
         if (_at >= _text.Length || _text[_at] == '}')
-            return ValueOf(name, live);
+            return ValueOf(gap, live && _at < _text.Length);
         var emptyCounts = TrySkip(":");
         var sign = _at < _text.Length ? _text[_at++] : '\0';
         var value = _lookup(name);
         var isSet = emptyCounts ? !string.IsNullOrEmpty(value) : value is not null;
-        if (live && value is "")
-            _empty.Add(name);
-        switch (sign)
-        {
-            case '-':
-                var fallback = ReadText(nesting + 1, live && !isSet);
-                return isSet ? value! : fallback;
-            case '+':
-                var replacement = ReadText(nesting + 1, live && isSet);
-                return isSet ? replacement : "";
-            case '?':
-                var message = ReadText(nesting + 1, live && !isSet);
-                if (live && !isSet)
-                    _required.Add(name);
-                return isSet || !live ? value ?? "" : Fail(Missing(name, emptyCounts && value is not null, message));
-            default:
-                return Fail(
-                    $"\"{Excerpt(start)}\" is not a supported form of a variable; write ${{V}}, ${{V:-default}}, "
-                    + "${V:?error} or ${V:+replacement}, the last three also without the colon");
-        }
+        if (sign is not ('-' or '+' or '?'))
+            return Fail(start, "begins no supported form of a variable; write ${V}, ${V:-default}, ${V:?error} or "
+                + "${V:+replacement}, the last three also without the colon");
+        var from = _at;
+        var word = ReadText(nesting + 1, live && isSet == (sign == '+'));
+        if (sign == '+')
+            return isSet ? word : "";
+        // With an empty default, the author allows an empty value.
+        if (isSet)
+            return ValueOf(gap, live && !(value is "" && sign == '-' && _at == from));
+        if (sign == '-' || !live)
+            return word;
+        _required = name;
+        return Fail(Missing(name, value is not null, word));
     }
 
     private static string Missing(string name, bool empty, string message) =>
         $"the variable {name} is required but {(empty ? "empty" : "not set")}{(message.Length == 0 ? "" : $": {message}")}";
 
-    private string ValueOf(string name, bool live)
+    private string ValueOf(Gap variable, bool live)
     {
-        var value = _lookup(name);
+        var value = _lookup(variable.Name);
         if (live && string.IsNullOrEmpty(value))
-            (value is null ? _unset : _empty).Add(name);
+            _gaps.Add(variable with { IsSet = value is not null });
+        else if (live)
+            _used.Add((variable.Name, value!));
         return value ?? "";
     }
 
@@ -161,10 +152,6 @@ internal sealed class Template
         return "";
     }
 
-    private string Excerpt(int start)
-    {
-        var end = _text.IndexOf('}', start);
-        var excerpt = end < 0 ? _text[start..] : _text[start..(end + 1)];
-        return excerpt.Length <= 40 ? excerpt : excerpt[..40] + "...";
-    }
+    private string Fail(int start, string problem) =>
+        Fail($"the ${{ at character {start + 1} {problem}, or write $$ if you mean a dollar sign");
 }

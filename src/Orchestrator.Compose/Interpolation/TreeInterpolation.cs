@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Interpolation;
 
@@ -7,34 +8,49 @@ namespace Orchestrator.Compose.Interpolation;
 /// </summary>
 internal sealed class TreeInterpolation(Func<string, string?> lookup, Report report)
 {
-    public YamlNode Expand(YamlNode node, string path) => node switch
+    public YamlNode Expand(YamlNode node, string path)
     {
-        YamlScalar scalar => Expand(scalar, path),
-        YamlSequence list => Expand(list, path),
-        YamlMapping mapping => Expand(mapping, path),
-        _ => node,
-    };
+        // This visits an aliased value once for each use, so the budget gets its whole size.
+        report.Spend(node.At, path, path.Length + ((node as YamlScalar)?.Value.Length ?? 0));
+        return node switch
+        {
+            YamlScalar scalar => Expand(scalar, path),
+            YamlSequence list => Expand(list, path),
+            YamlMapping mapping => Expand(mapping, path),
+            _ => node,
+        };
+    }
 
     private YamlScalar Expand(YamlScalar scalar, string path)
     {
-        var expansion = Template.Expand(scalar.Value, lookup);
+        var expansion = Template.Expand(scalar.Value, lookup, bytes => report.Spend(scalar.At, path, bytes));
+        if (ReferenceEquals(expansion.Value, scalar.Value))
+            return scalar;
         if (expansion.Error is { } error)
             report.Error(scalar.At, path, error);
+        if (expansion.Required is { } required)
+            report.NoteMissing(scalar.At, path, required);
         if (scalar.Value.StartsWith("$PWD", StringComparison.Ordinal)
             || scalar.Value.StartsWith("${PWD", StringComparison.Ordinal))
             report.Notes.TextsWithDirectory.Add(expansion.Value);
-        foreach (var name in expansion.Missing)
-            report.NoteMissing(scalar.At, path, name);
-        foreach (var name in expansion.Unset)
+        NoteGaps(scalar, path, expansion);
+        return new YamlScalar(scalar.At, expansion.Value, plain: false) { Mark = scalar.Mark };
+    }
+
+    private void NoteGaps(YamlScalar scalar, string path, Expansion expansion)
+    {
+        var key = !path.EndsWith(']') ? path[(path.LastIndexOf('.') + 1)..]
+            : scalar.Value.Split('=', 2) is [var name, _] && !name.Contains('$', StringComparison.Ordinal) ? name : "";
+        var isOfSecret = expansion.Gaps.Count > 0 && SecretNames.IsLikely(key);
+        if (expansion.Gaps.Any(gap => gap.LooksLiteral(isOfSecret)))
         {
-            report.Warn(scalar.At, path,
-                $"the variable {name} is not set, so an empty text is used; to give it a default value, write "
-                + $"${{{name}:-default}}");
-            report.NoteUnset(scalar.At, path, name, expansion.Value);
+            report.Notes.Gaps.AddLiteral(scalar.At);
+            return;
         }
-        foreach (var name in expansion.Empty)
-            report.NoteEmpty(scalar.At, path, name, expansion.Value);
-        return ReferenceEquals(expansion.Value, scalar.Value) ? scalar : new YamlScalar(scalar.At, expansion.Value, plain: false) { Mark = scalar.Mark };
+        report.Notes.Gaps.AddValue(scalar.At, expansion);
+        foreach (var gap in expansion.Gaps.Where(gap => !gap.IsSet))
+            report.WarnOfUnset(
+                scalar.At, path, gap.Name, $"; to give it a default value, write ${{{gap.Name}:-default}}");
     }
 
     private YamlSequence Expand(YamlSequence list, string path)

@@ -21,8 +21,10 @@ public static class ComposeLoader
 
     public static ComposeResult Load(ComposeRequest request)
     {
-        var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
-        return Load(request, report) with { Missing = report.Notes.Missing, Notes = report.Notes };
+        var report = ReportFor(request);
+        var result = report.Within(
+            () => Load(request, report), () => new ComposeResult(null, report.Errors, report.Warnings));
+        return result with { Missing = report.Notes.Missing, Notes = report.Notes };
     }
 
     /// <summary>Returns the name of the project's stack, or null if no compose file can be read. It looks at no
@@ -31,9 +33,20 @@ public static class ComposeLoader
         FindProject(request) is { Error: null } project ? project.Stack : null;
 
     /// <summary>Returns the name like <see cref="FindName"/>, but also for broken files.</summary>
-    public static ProjectName? FindProject(ComposeRequest request)
+    public static ProjectName? FindProject(ComposeRequest request) => Find(request, FindProject);
+
+    private static Report ReportFor(ComposeRequest request) =>
+        new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
+
+    private static T? Find<T>(ComposeRequest request, Func<ComposeRequest, Report, T?> find)
+        where T : class
     {
-        var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
+        var report = ReportFor(request);
+        return report.Within(() => find(request, report), () => null);
+    }
+
+    private static ProjectName? FindProject(ComposeRequest request, Report report)
+    {
         (request, var files, var variables) = FindFiles(request, report);
         if (files.Count == 0)
             return null;
@@ -50,12 +63,13 @@ public static class ComposeLoader
 
     /// <summary>Returns whether the request names compose files, or its directory has one.</summary>
     public static bool HasFiles(ComposeRequest request) =>
-        FindFiles(request, new Report(UsualFiles.First) { OwnKeys = OwnKeyPlaces.Known }).Files.Count > 0;
+        Find(request, (_, report) => FindFiles(request, report).Files) is not [];
 
     /// <summary>Returns the names of the services in all profiles, or null if the files cannot be merged.</summary>
-    public static List<string>? FindServices(ComposeRequest request)
+    public static List<string>? FindServices(ComposeRequest request) => Find(request, FindServices);
+
+    private static List<string>? FindServices(ComposeRequest request, Report report)
     {
-        var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
         (request, var files, var variables) = FindFiles(request, report);
         var tree = new ComposeTree(request.Open, request.Paths, report);
         var roots = tree.ReadFiles(files, request.Directory, variables.Find);
@@ -113,16 +127,15 @@ public static class ComposeLoader
         string path, Func<string, Stream?> open)
     {
         var report = new Report(path) { OwnKeys = OwnKeyPlaces.Known };
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, value) in EnvironmentFile.Read(SourceFile.Read(open, path).Text ?? "", _ => null, report))
-            variables[name] = value;
+        var text = SourceFile.Read(open, path).Text ?? "";
+        var variables = report.Within(
+            () => EnvironmentFile.Read(text, _ => null, report), () => new Dictionary<string, string>());
         return (variables, [.. report.Errors, .. report.Warnings]);
     }
 
     private static ComposeResult Read(
         YamlMapping merged, ComposeRequest request, StackDraft draft, Func<string, string?> lookup, Report report)
     {
-        var name = draft.Spec.Name;
         var asked = request.Profiles.Count > 0 ? request.Profiles
             : (lookup(Profiles.Variable) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         // Read the values only if there is no error yet. Otherwise a value with an invalid variable would be reported
@@ -131,11 +144,7 @@ public static class ComposeLoader
         var implied = Profiles.Names(merged, request.Services.Contains);
         var root = readable ? Profiles.Apply(merged, [.. asked, .. implied], draft.Inactive, report) : merged;
         if (readable)
-            root = new StoredValues(request.Export is { } export ? () => export(name) : null, report).Apply(root);
-        if (readable)
-            StackReader.Read(new Field("", "", root.At, root, report), draft);
-        if (!report.HasErrors)
-            CheckCleaningJob(draft, new Field("", "", root.At, root, report));
+            root = ReadStack(root, request, draft, report);
         return report.HasErrors ? new ComposeResult(null, report.Errors, report.Warnings)
             : new ComposeResult(draft.Spec, [], report.Warnings)
             {
@@ -147,15 +156,36 @@ public static class ComposeLoader
                 Facts = new ProjectFacts
                 {
                     Unset = { report.Notes.Unset }, Origins = { report.Notes.Origins },
-                    Empty = { report.Notes.Empty },
-                    VariableFiles = { report.Notes.VariableFiles }, Inactive = { draft.Inactive },
-                    WrittenKeys = WrittenKeyReader.Read(draft),
+                    Empty = { report.Notes.Empty }, Inactive = { draft.Inactive },
+                    WrittenKeys = WrittenKeyReader.Read(draft), IgnoredLabels = { draft.IgnoredLabels },
                 },
                 Directory = DataPaths.Normalize(
                     request.Paths.OnNodes(".", request.Paths.Resolve(".", request.Directory))),
                 RelativePaths = report.Notes.RelativePaths,
             };
     }
+
+    private static YamlMapping ReadStack(YamlMapping root, ComposeRequest request, StackDraft draft, Report report)
+    {
+        root = new StoredValues(request.Export is { } export ? () => export(draft.Spec.Name) : null, report)
+            .Apply(root);
+        var whole = new Field("", "", root.At, root, report);
+        var before = report.ErrorCount;
+        foreach (var entry in whole.Entries().Where(entry => HasEffect(entry.Key, request)))
+            UsedGaps.Report(entry);
+        // An error about a cut value could quote the rest of it.
+        if (report.ErrorCount > before)
+            return root;
+        StackReader.Read(whole, draft);
+        if (report.HasErrors)
+            return root;
+        CheckCleaningJob(draft, whole);
+        report.Notes.DropUnusedMissing();
+        return root;
+    }
+
+    private static bool HasEffect(string key, ComposeRequest request) =>
+        key != "version" && (key != "name" || request.StackName is null);
 
     // With a misspelt name, the job would run in the parent. An exported file lacks it, because no parent has it.
     private static void CheckCleaningJob(StackDraft draft, Field root)

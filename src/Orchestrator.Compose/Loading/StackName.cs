@@ -28,7 +28,7 @@ internal static partial class StackName
         if (FindWritten(roots) is { } written)
             // Do not report an error in a variable here, because all values are expanded again later, and the error is
             // reported then.
-            return Template.Expand(written.Value, lookup) is { Error: null } name
+            return Expand(written, lookup, report) is { Error: null } name
                 ? FromFile(name.Value, written.At, roots.Any(IsExport), report) : "";
         return FromDirectory(directory, report);
     }
@@ -41,9 +41,12 @@ internal static partial class StackName
         if (lookup(Variable) is { Length: > 0 } named && named != name)
             report.Warn(default, "", $"{Variable} {message}");
         if (FindWritten(roots) is { } written
-            && Template.Expand(written.Value, lookup) is { Error: null } own && own.Value != name)
+            && Expand(written, lookup, report) is { Error: null } own && own.Value != name)
             report.Warn(written.At, "name", message);
     }
+
+    private static Expansion Expand(YamlScalar name, Func<string, string?> lookup, Report report) =>
+        Template.Expand(name.Value, lookup, bytes => report.Spend(name.At, "name", bytes));
 
     public static YamlScalar? FindWritten(IReadOnlyList<YamlMapping> roots) =>
         roots.SelectMany(root => root.Entries).LastOrDefault(entry => entry.Key == "name").Value

@@ -82,6 +82,7 @@ internal sealed class ComposeTree(Func<string, Stream?> open, PathRules paths, R
             report.Error(whole, "", error ?? "there is no such file");
             return [];
         }
+        report.Spend(new Position(1, 1, origin), "", text.Length);
         var roots = YamlReader.Read(text, origin, report);
         foreach (var root in roots ?? [])
             if (root is not YamlMapping)

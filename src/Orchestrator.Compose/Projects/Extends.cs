@@ -33,6 +33,8 @@ internal sealed class Extends(ComposeTree tree)
         {
             applied.Add(entry with { Value = Whole(root, entry, []) });
             size += applied[^1].Value.Size;
+            tree.Report.Spend(
+                entry.At, $"services.{entry.Key}", Math.Max(0, applied[^1].Value.Length - entry.Value.Length));
         }
         return applied.SequenceEqual(services.Entries) ? root : With(root, new YamlMapping(services.At, applied) { Mark = services.Mark });
     }

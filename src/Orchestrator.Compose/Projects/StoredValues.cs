@@ -89,7 +89,7 @@ internal sealed class StoredValues(Func<string?>? export, Report report)
 
     private static YamlNode? Parse(string? text)
     {
-        var ignored = new Report("");
+        var ignored = new Report("the stack's export");
         return text is not null && YamlReader.Read(text, new Origin("", "/", _ => null), ignored) is [var root]
             ? new TreeInterpolation(_ => null, ignored).Expand(root, "") : null;
     }

@@ -115,7 +115,7 @@ internal static class BuildReader
     {
         // An argument without a value has that of the user's variable. If there is none, the Dockerfile decides.
         foreach (var (key, value, item) in KeyValues.Read(field))
-            if ((value ?? item.Lookup(key)) is { } text)
+            if ((value ?? item.TakeVariable(key)) is { } text)
                 draft.Build.Arguments[key] = text;
     }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Interpolation;
+using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Services;
 
@@ -23,16 +24,16 @@ internal static class EnvironmentReader
             service.VariableFields[key] = at;
             if (char.IsWhiteSpace(key[^1]))
                 at.RefuseKey($"got \"{key}\" as the name of a variable; remove the space before =");
-            if (value is null && at.Lookup(key) is "")
-                at.Report.NoteEmpty(at.Node.At, at.Path, key, $"{key}=");
-            if ((value ?? at.Lookup(key)) is { } known)
+            var known = value ?? at.TakeVariable(key);
+            if (value is null)
+                at.NoteGaps(
+                    known is null ? [new Gap(key, IsSet: false)] : at.Report.Notes.Gaps.Of(key, known),
+                    at.Key.Length > 0 ? known ?? "" : $"{key}={known}", isOnlyName: known is null);
+            if (known is not null)
                 service.Container.Environment[key] =
                     TemplateReader.CheckVariable(at, known, at.Key.Length > 0 ? "" : key);
             else if (service.UnsetVariables.TryAdd(key, at))
-            {
                 service.Container.Environment.Remove(key);
-                at.Report.NoteUnset(at.Node.At, at.Path, key, $"{key}=", isOnlyName: true);
-            }
         }
     }
 
@@ -42,7 +43,8 @@ internal static class EnvironmentReader
     /// </summary>
     public static void ReadFiles(Field field, ServiceDraft service) => service.Afterwards(() =>
     {
-        var values = new Dictionary<string, string>(StringComparer.Ordinal);
+        var (values, gaps) = (new Dictionary<string, string>(StringComparer.Ordinal), field.Report.Notes.Gaps);
+        gaps.TakeAbsent();
         foreach (var item in field.OneOrMany())
         {
             var file = new EnvFile();
@@ -56,13 +58,27 @@ internal static class EnvironmentReader
                 ReadFile(item, file, service, values);
         }
         foreach (var (name, value) in values)
-            if (service.UnsetVariables.TryGetValue(name, out var unset))
-                unset.Warn(
-                    $"{name} has no value here and is not set in the environment of `orc`, so containers do not get "
-                    + $"it, although `env_file` has a value; to use that value, remove {name} from `environment`");
-            else if (service.Container.Environment.TryAdd(name, value) && value.Length == 0)
-                field.Report.NoteEmpty(field.Node.At, $"services.{service.Spec.Name}.environment.{name}", name, "");
+            AddFromFile(field, service, name, value);
+        foreach (var name in gaps.TakeAbsent().Where(name => !service.Container.Environment.ContainsKey(name)))
+            PlaceOf(field, service, name).NoteGaps([new Gap(name, IsSet: false)], "", isOnlyName: true);
     });
+
+    private static void AddFromFile(Field field, ServiceDraft service, string name, string value)
+    {
+        if (service.UnsetVariables.TryGetValue(name, out var unset))
+            unset.Warn(
+                $"{name} has no value here and is not set in the environment of `orc`, so containers do not get "
+                + $"it, although `env_file` has a value; to use that value, remove {name} from `environment`");
+        else if (service.Container.Environment.TryAdd(name, value)
+            && !service.Container.SecretEnvironment.ContainsKey(name))
+        {
+            var gaps = field.Report.Notes.Gaps;
+            PlaceOf(field, service, name).NoteGaps(gaps.Of(name, value), value, gaps.IsWritten(name, value));
+        }
+    }
+
+    private static Field PlaceOf(Field files, ServiceDraft service, string name) =>
+        files with { Path = $"services.{service.Spec.Name}.environment.{name}" };
 
     private static void ReadFile(Field item, EnvFile file, ServiceDraft service, Dictionary<string, string> values)
     {
@@ -84,6 +100,7 @@ internal static class EnvironmentReader
     {
         var path = item.PathOf(file.Path);
         var given = service.Stack.Request?.ReplaceEnvFile(path, file.Required);
+        item.Spend(given?.Sum(variable => Budget.ItemBytes + (long)variable.Value.Length) ?? 0);
         foreach (var (name, value) in given ?? new Dictionary<string, string>())
             values[name] = TemplateReader.CheckVariable(
                 item, service.Stack.PreviewVariables.GetValueOrDefault(name, value), $"{path}: {name}");

@@ -36,7 +36,7 @@ internal static class HookReader
     private static void ReadEnvironment(Field field, Hook hook)
     {
         foreach (var (key, value, at) in KeyValues.Read(field))
-            if ((value ?? at.Lookup(key)) is { } known)
+            if ((value ?? at.TakeVariable(key)) is { } known)
                 hook.Environment[key] = known;
     }
 }

@@ -45,6 +45,7 @@ internal static class HttpReader
             item.Nearest("path").Expected(HttpRoutes.PathAccepted);
         if (item.Report.ErrorCount == before)
             Check(item, route, hosts);
+        item.Spend((long)hosts.Count * route.CalculateSize());
         return item.Report.ErrorCount > before ? [] : hosts.ConvertAll(name => new HttpRoute(route) { Host = name });
     }
 

@@ -179,6 +179,7 @@ internal static class MountReader
             return;
         }
         (mount.Ephemeral, mount.Standby, mount.NoBackup) = (volume.Ephemeral, volume.Standby, volume.NoBackup);
+        item.Spend(volume.DriverOptions.Sum(option => option.Value.Length));
         mount.DriverOptions.Add(volume.DriverOptions);
         mount.VolumeId = volume.Id;
         if (mount.Shared && mount.KindOf() != MountKind.RemoteVolume)

@@ -123,6 +123,7 @@ internal static class PortReader
 
     private static void Expand(Field item, Publication publication, PortRange target, ServiceDraft service)
     {
+        item.Spend((long)target.Length * Budget.ItemBytes);
         if (publication.Published is null)
             item.Report.Warn(item.Node.At, item.Path,
                 $"port {target.First} can be reached only by other services; to reach it from outside, also write the "

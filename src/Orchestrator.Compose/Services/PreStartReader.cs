@@ -45,6 +45,7 @@ internal static class PreStartReader
         foreach (var (index, step) in steps.Index())
         {
             var spec = SpecOf(step, owner, StartSteps.NameOf(owner.Name, index + 1));
+            step.Field.Spend(spec.CalculateSize());
             if (stack.HasService(spec.Name))
             {
                 step.Field.Refuse($"runs as the service {spec.Name}, which exists; rename that one");

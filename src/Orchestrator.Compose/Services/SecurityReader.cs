@@ -57,6 +57,7 @@ internal static class SecurityReader
     {
         var file = item.PathOf(path);
         var (text, error) = SourceFile.Read(service.Stack.Open, file);
+        item.Spend(text?.Length ?? 0);
         if (text is not null && IsJsonObject(text))
             return "seccomp=" + text.TrimStart();
         item.Refuse(error is not null ? $"{file} {error}" : text is null ? $"got \"{path}\", but there is no {file}"

@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 
@@ -111,8 +112,10 @@ internal static class SidecarReader
         foreach (var mount in owner.Container.Mounts.Where(m => m.Source.Length > 0).Select(m => m.Clone()).ToList())
         {
             mount.ReadOnly |= link.IsReadOnly;
-            if (mounts.All(own => own.Target != mount.Target))
-                mounts.Add(mount);
+            if (mounts.Any(own => own.Target == mount.Target))
+                continue;
+            link.Field.Spend(Budget.ItemBytes + mount.CalculateSize());
+            mounts.Add(mount);
         }
     }
 

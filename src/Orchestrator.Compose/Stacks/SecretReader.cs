@@ -183,6 +183,7 @@ internal static class SecretReader
         /// </summary>
         public void SetContent(Field field, ByteString? content)
         {
+            field.Spend(content?.Length ?? 0);
             Sources.Add(field.Key);
             spec.Content = content ?? ByteString.Empty;
         }

@@ -23,6 +23,7 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
     {
         var labelled = stack.Services.Select(s => (s.Draft, s.Field, Labels: LabelsOf(s.Draft, s.Field)))
             .Where(s => s.Labels.Count > 0).ToList();
+        stack.IgnoredLabels.AddRange(from s in labelled where s.Draft.Spec.Http.Count > 0 select s.Draft.Spec.Name);
         var services = labelled.Select(s => (s.Draft, Labels: new LabelledService(s.Labels, PortOf(s.Draft, s.Field))))
             .Where(s => !s.Labels.IsDisabled).ToList();
         var open = services.FindAll(s => s.Draft.Spec.Http.Count == 0);
@@ -63,7 +64,7 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
 
     private List<HttpRoute> Check(Router router)
     {
-        var report = new Report("");
+        var report = new Report("") { Budget = router.Rule.Field.Report.Budget };
         List<HttpRoute> routes =
             [.. router.ToItems().SelectMany(item => HttpReader.ReadRoutes(new Field("", "", item.At, item, report)))];
         foreach (var error in report.Errors)

@@ -7,7 +7,9 @@ namespace Orchestrator.Compose.Yaml;
 /// <summary>Collects the facts about a project that its spec no longer shows.</summary>
 internal sealed class LoadNotes
 {
-    private const int UnsetMost = 500, TextLengthMost = 1000;
+    private const int MaxMissing = 500, MaxGaps = 2000, TextLengthMost = 1000;
+
+    public GapNotes Gaps { get; } = new GapNotes();
 
     public List<UnsetVariable> Unset { get; } = [];
 
@@ -23,8 +25,6 @@ internal sealed class LoadNotes
 
     /// <summary>The name of the file that has set each used variable. It is empty for the environment.</summary>
     public Dictionary<string, string> Origins { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
-
-    public List<string> VariableFiles { get; } = [];
 
     /// <summary>The contents of all secrets, also of those that only builds use.</summary>
     public HashSet<string> SecretContents { get; } = new HashSet<string>(StringComparer.Ordinal);
@@ -43,24 +43,18 @@ internal sealed class LoadNotes
 
     public void NoteMissing(MissingInput input)
     {
-        if (Missing.Count < UnsetMost && !Missing.Exists(known => known.Name == input.Name))
+        if (Missing.Count < MaxMissing && !Missing.Exists(known => known.Name == input.Name))
             Missing.Add(input);
     }
 
-    public void NoteUnset(string name, string place, string field, string text, bool isOnlyName) =>
-        Add(Unset, name, place, field, text, isOnlyName);
+    /// <summary>Forgets the missing variables that no value of the finished stack uses.</summary>
+    public void DropUnusedMissing() => Missing.RemoveAll(
+        input => input.IsOfValue && !Unset.Exists(unset => unset.Name == input.Name));
 
-    public void NoteEmpty(string name, string place, string field, string text) =>
-        Add(Empty, name, place, field, text, isOnlyName: false);
-
-    private static void Add(
-        List<UnsetVariable> places, string name, string place, string field, string text, bool isOnlyName)
+    public void NoteGap(bool isSet, UnsetVariable gap)
     {
-        if (places.Count < UnsetMost)
-            places.Add(new UnsetVariable
-            {
-                Name = name, Place = place, Field = field, Text = text[..Math.Min(text.Length, TextLengthMost)],
-                IsOnlyName = isOnlyName,
-            });
+        gap.Text = gap.Text[..Math.Min(gap.Text.Length, TextLengthMost)];
+        if ((isSet ? Empty : Unset) is { Count: < MaxGaps } places)
+            places.Add(gap);
     }
 }

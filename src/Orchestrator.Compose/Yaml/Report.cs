@@ -1,3 +1,5 @@
+using Orchestrator.Model;
+
 namespace Orchestrator.Compose.Yaml;
 
 /// <summary>
@@ -14,6 +16,8 @@ internal sealed record Report(string File)
 
     public LoadNotes Notes { get; } = new LoadNotes();
 
+    public Budget Budget { get; init; } = new Budget();
+
     public int ErrorCount => _errors.Count;
 
     public bool HasErrors => ErrorCount > 0;
@@ -24,32 +28,56 @@ internal sealed record Report(string File)
 
     public IReadOnlyList<Diagnostic> Warnings => InOrder(_warnings);
 
-    public void Error(Position at, string field, string message) => _errors.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
+    public void Error(Position at, string field, string message) => _errors.Add(Make(at, field, message));
 
-    public void Warn(Position at, string field, string message) => _warnings.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
+    public void Warn(Position at, string field, string message) => _warnings.Add(Make(at, field, message));
 
     /// <summary>Adds a warning that is <see cref="Diagnostic.IsHarmless"/>.</summary>
-    public void Remark(Position at, string field, string message) => _warnings.Add(
-        new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message) { IsHarmless = true });
+    public void Remark(Position at, string field, string message) =>
+        _warnings.Add(Make(at, field, message) with { IsHarmless = true });
 
-    /// <param name="text">The value in which the variable has become empty.</param>
-    public void NoteUnset(Position at, string field, string variable, string text, bool isOnlyName = false) =>
-        Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text, isOnlyName);
+    /// <inheritdoc cref="Budget.Spend"/>
+    public void Spend(Position at, string field, long bytes) => Budget.Spend(at.Origin?.File ?? File, at, field, bytes);
 
-    /// <inheritdoc cref="NoteUnset"/>
-    public void NoteEmpty(Position at, string field, string variable, string text) =>
-        Notes.NoteEmpty(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text);
+    /// <summary>Runs a step that may use up the budget. It then reports that, and returns the other result.</summary>
+    public T Within<T>(Func<T> step, Func<T> other)
+    {
+        try
+        {
+            return step();
+        }
+        catch (TooLargeException large)
+        {
+            _errors.Add(large.Error);
+            return other();
+        }
+    }
+
+    /// <param name="text">The value that has the gap.</param>
+    public void NoteGap(Position at, string field, Gap gap, string text, bool isOnlyName) => Notes.NoteGap(
+        gap.IsSet,
+        new UnsetVariable
+        {
+            Name = gap.Name, Place = $"{at.Origin?.File ?? File}:{at.Line}", Field = field, Text = text,
+            IsOnlyName = isOnlyName,
+        });
 
     public void NoteMissing(Position at, string field, string name, bool isFile = false) =>
         Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}", isFile));
+
+    /// <summary>Warns of a variable that is not set.</summary>
+    public void WarnOfUnset(Position at, string field, string name, string advice = "")
+    {
+        Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}") { IsOfValue = true });
+        Warn(at, field, $"the variable {name} is not set, so an empty text is used{advice}");
+    }
 
     /// <summary>Takes back the warnings and notes about a value that the cluster does not use.</summary>
     public void Withdraw(string field)
     {
         _warnings.RemoveAll(warning => warning.Field == field);
-        var unset = Notes.Unset.FindAll(each => each.Field == field).ConvertAll(each => each.Name);
         Notes.Unset.RemoveAll(each => each.Field == field);
-        Notes.Missing.RemoveAll(input => unset.Contains(input.Name) && !Notes.Unset.Exists(u => u.Name == input.Name));
+        Notes.Empty.RemoveAll(each => each.Field == field);
     }
 
     /// <summary>
@@ -57,6 +85,13 @@ internal sealed record Report(string File)
     /// come last.
     /// </summary>
     public void Note(string file) => _files.Add(file);
+
+    // Messages can list all services, and there can be one for each service.
+    private Diagnostic Make(Position at, string field, string message)
+    {
+        Spend(at, field, field.Length + message.Length);
+        return new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message);
+    }
 
     private int Place(string file) => _files.IndexOf(file) is >= 0 and var place ? place : int.MaxValue;
 

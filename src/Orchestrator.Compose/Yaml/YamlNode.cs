@@ -56,6 +56,9 @@ internal abstract class YamlNode(Position at, int size, int depth)
 
     public int Depth => depth;
 
+    /// <summary>The number of characters in the keys and texts of this value, with all aliases written out.</summary>
+    public abstract long Length { get; }
+
     // Limits the sum, so that it cannot overflow. The reader limits the size of a document, but merging can make it
     // much larger, for example by many services that extend a large one.
     protected static int Sum(long size) => (int)Math.Min(size, int.MaxValue);
@@ -66,6 +69,8 @@ internal abstract class YamlNode(Position at, int size, int depth)
 internal sealed class YamlScalar(Position at, string value, bool plain) : YamlNode(at, 1, 1)
 {
     public string Value => value;
+
+    public override long Length => value.Length;
 
     /// <summary>
     /// True if the scalar was written without quotes, and does not come from a variable. Only such a scalar can be a
@@ -87,6 +92,8 @@ internal sealed class YamlSequence(Position at, IReadOnlyList<YamlNode> items)
 {
     public IReadOnlyList<YamlNode> Items => items;
 
+    public override long Length { get; } = items.Sum(item => item.Length);
+
     /// <summary>True if the list is written in one line.</summary>
     public bool IsInline { get; init; }
 
@@ -97,6 +104,8 @@ internal sealed class YamlMapping(Position at, IReadOnlyList<YamlEntry> entries)
     : YamlNode(at, Sum(1 + entries.Sum(e => 1L + e.Value.Size)), 1 + entries.Select(e => e.Value.Depth).DefaultIfEmpty().Max())
 {
     public IReadOnlyList<YamlEntry> Entries => entries;
+
+    public override long Length { get; } = entries.Sum(entry => entry.Key.Length + entry.Value.Length);
 
     public override string Kind => "a mapping";
 }
