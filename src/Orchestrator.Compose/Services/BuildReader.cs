@@ -34,7 +34,7 @@ internal static class BuildReader
             f.Text("default") is not (null or "default"), "Linux knows only the isolation default; leave it out") },
         { "privileged", (f, _) => f.RefuseIf(
             f.Flag() == true, "steps are not privileged as a whole; write RUN --security=insecure in the Dockerfile") },
-        { "ulimits", NoEffect("steps have the limits of the agent") },
+        { "ulimits", (f, _) => f.RefuseKey("steps have the limits of the agent; run `ulimit` in the step instead") },
         { "provenance", Attestation },
         { "sbom", Attestation },
         { "x-orc-timeout", (f, d) => d.Build.TimeoutMs = ValueReaders.Duration(f) },
@@ -200,6 +200,4 @@ internal static class BuildReader
     private static void Attestation(Field field, BuildDraft draft) =>
         field.WarnIf(field.Written("true or false") is not (null or "false"),
             "has no effect: built images have no attestations");
-
-    private static Action<Field, BuildDraft> NoEffect(string why) => (field, _) => field.Warn($"has no effect: {why}");
 }

@@ -9,9 +9,14 @@ internal static class FileModeReader
 {
     private const int Most = 0xFFF;
 
+    // These are the modes that are likely behind a decimal number whose digits could also be octal.
+    private static readonly string[] PrintedModes =
+        ["0400", "0500", "0555", "0640", "0644", "0660", "0664", "0770", "0777", "1770", "1777"];
+
     /// <summary>
     /// Reads a file mode. Text such as "0440" is octal. A number without quotes is decimal, unless it begins with 0.
-    /// <c>docker compose config</c> and <c>docker stack config</c> write modes in this way.
+    /// <c>docker compose config</c> and <c>docker stack config</c> write modes in this way. Such a number is
+    /// refused if its author has probably meant it as octal.
     /// </summary>
     /// <returns>The mode, or null after an error.</returns>
     public static int? Read(Field field, string accepted)
@@ -23,12 +28,13 @@ internal static class FileModeReader
             return octal ?? Refuse(field, accepted);
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var mode) || mode > Most)
             return Refuse(field, accepted);
-        if (octal is not null)
-            field.Report.Warn(
-                field.Node.At, field.Path,
-                $"{text} without a leading 0 is a decimal number, so the file mode is 0{Convert.ToString(mode, 8)}; if "
-                + $"you mean the octal mode, write \"0{text}\"");
-        return mode;
+        var decimalMode = Convert.ToString(mode, 8).PadLeft(4, '0');
+        if (octal is null || PrintedModes.Contains(decimalMode))
+            return mode;
+        field.Refuse(
+            $"{text} without a leading 0 is a decimal number, which gives the mode {decimalMode}; write the octal "
+            + $"mode in quotes, such as \"{text.PadLeft(4, '0')}\"");
+        return null;
     }
 
     /// <summary>Parses an octal mode such as "0440", "440" or "0o440". Returns null if the text is not a

@@ -80,9 +80,10 @@ internal static class GpuReader
     {
         var generic = (service.Spec.Reservations ??= new Resources()).Generic;
         generic[kind] = (generic.TryGetValue(kind, out var before) ? before : 0) + count;
-        item.Report.Warn(item.Node.At, item.Path,
+        service.Stack.AtLast(() => item.RefuseIf(
+            service.Container is { Devices.Count: 0, Gpus.Length: 0, Privileged: false },
             "only chooses nodes with enough devices, but gives containers no access to them; also list the device "
-            + "files under `devices` of the service");
+            + $"files under `devices` of the service{(kind == Gpu ? ", or write `count: all` or `device_ids`" : "")}"));
     }
 
     private static string ReadKind(Field field) =>

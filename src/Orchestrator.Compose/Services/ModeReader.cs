@@ -134,21 +134,31 @@ internal static class ModeReader
         if (service.Spec.Networks.Count > 0)
             field.RefuseKey($"`network_mode: {mode}` and `networks` cannot be used together; keep one of them");
         if (service.Spec.Ports.Count > 0)
-        {
-            var reason = mode == "host"
-                ? "the container's ports are open on the node anyway"
-                : mode == "none" ? "the container has no network" : "publish them at the service that it names";
-            field.Warn($"`ports` has no effect with network mode {mode}: {reason}");
-            service.Stack.PublishedPorts.Remove(service.Spec.Name);
-            service.Spec.Ports.Clear();
-        }
+            DropPorts(field, service, mode);
         if (mode == "host")
             RefuseNodeSysctl(field, service, IsOfNetwork);
-        field.WarnIf(mode == "host" && service.Container.Hostname.Length > 0, "the container has the node's name with network_mode: host, so hostname has no effect");
+        field.RefuseIf(
+            mode == "host" && service.Container.Hostname.Replace(" ", "") is not ("" or "{{.Node.Hostname}}"),
+            "with `network_mode: host`, a container has the name of its node; leave `hostname` out");
         if (mode == "none" && service.Container.ExtraHosts.FirstOrDefault(h => h.EndsWith(":host-gateway", StringComparison.Ordinal)) is { } host)
             field.RefuseKey(
                 $"with `network_mode: none`, a container cannot reach its node, so \"{host}\" in `extra_hosts` has no "
                 + "address; leave one of them out");
+    }
+
+    // On the node's network, a port is open under its own number on all addresses, which is what some files ask for.
+    private static void DropPorts(Field field, ServiceDraft service, string mode)
+    {
+        var reason = mode == "host" ? "the container's own ports are open on all addresses of the node"
+            : mode == "none" ? "the container has no network" : "publish them at the service that it names";
+        var isKept = service.Spec.Ports.All(port => port.Published == 0
+            || (mode == "host" && port.Published == port.Target && port.HostIp is "" or "0.0.0.0" or "::"));
+        if (isKept)
+            field.Warn($"`ports` has no effect with network mode {mode}: {reason}");
+        else
+            field.RefuseKey($"`ports` cannot work with network mode {mode}: {reason}; leave one of them out");
+        service.Stack.PublishedPorts.Remove(service.Spec.Name);
+        service.Spec.Ports.Clear();
     }
 
     private static void RefuseNodeSysctl(Field field, ServiceDraft service, Func<string, bool> isShared)

@@ -131,12 +131,12 @@ internal static class MountReader
             mount.NoCopy = true;
         else if (s_propagations.Contains(option) && mount.Type == MountType.Bind)
             mount.Propagation = Propagation(option);
-        else if (option is "z" or "Z" or "cached" or "delegated" or "consistent")
+        else if (option is "z" or "Z" or "cached" or "delegated" or "consistent" or "nocopy" or "private" or "rprivate")
             item.Report.Remark(item.Node.At, item.Path, $"the option {option} has no effect here");
-        else
-            item.Report.Warn(item.Node.At, item.Path,
-                $"the option \"{option}\" is ignored, as in Docker Compose, and does not make the mount read-only; "
-                + $"expected ro, rw{(mount.Type == MountType.Bind ? ", rslave or rshared" : " or nocopy")}");
+        else if (option.Length > 0)
+            item.Refuse(
+                $"got the option \"{option}\"; expected ro, rw"
+                + (mount.Type == MountType.Bind ? ", rslave or rshared" : " or nocopy"));
     }
 
     private static void ReadRecursive(Field field, MountSpec mount) => field.RefuseIf(

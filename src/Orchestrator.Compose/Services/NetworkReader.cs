@@ -59,6 +59,7 @@ internal static class NetworkReader
         if (network.External)
         {
             network.Id = network.Id.Length > 0 ? network.Id : network.Name;
+            RefuseProtections(field, network);
             network = new() { Name = network.Name, Id = network.Id, External = true };
             if (MachineNetworks.Contains(network.Id))
                 draft.MachineNetworks.Add(network);
@@ -72,7 +73,17 @@ internal static class NetworkReader
         if (network.Id.Length > 0 && !draft.MachineNetworks.Contains(network)
             && NetworkNames.Error(network.Id) is { } error)
             NameField(field).Refuse(error);
+        UnkeptAddresses.Check(field, draft);
         return network;
+    }
+
+    private static void RefuseProtections(Field field, NetworkSpec external)
+    {
+        const string remedy = "this stack does not make an external network; set it where the network is made, such "
+            + "as with `orc network create`, and leave it out here";
+        field.Nearest("internal").RefuseIf(external.Internal, remedy);
+        field.Nearest("driver_opts").RefuseIf(external.Encrypted, remedy);
+        field.Nearest("enable_ipv6").RefuseIf(external.Ipv6, remedy);
     }
 
     private static void ReadExternal(Field field, NetworkSpec network)
@@ -107,8 +118,8 @@ internal static class NetworkReader
                 continue;
             else if (key == "com.docker.network.driver.mtu")
                 item.Warn("has no effect: the MTU is chosen by the network interfaces of the nodes");
-            else if (key.StartsWith("com.docker.network.", StringComparison.Ordinal))
-                item.Warn("has no effect: only Docker's network drivers use this option");
+            else if (key.StartsWith(NetworkOptions.Prefix, StringComparison.Ordinal))
+                NetworkOptions.Read(item, key, value);
             else
                 item.RefuseKey($"the option \"{key}\" is not supported: leave it out");
         }

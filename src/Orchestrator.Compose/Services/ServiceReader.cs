@@ -91,16 +91,9 @@ internal static partial class ServiceReader
         { "memswap_limit", LimitReader.MemorySwap },
         { "pids_limit", LimitReader.Pids },
         { "blkio_config", LimitReader.BlockIo },
-        { "attach", NoEffect("`orc logs -f` follows a service") },
-        { "develop", NoEffect("it is for building on one machine") },
         { "links", LinkReader.Read },
-        { "external_links", NoEffect("containers outside of the stack are reached by a port that they publish") },
-        { "pull_refresh_after", NoEffect("the image is resolved to a digest whenever the file is applied") },
         { "isolation", ReadIsolation },
-        { "mem_swappiness", NoEffect("cgroup version 2 has no such setting; memswap_limit allows swapping") },
-        { "oom_kill_disable", NoEffect("cgroup version 2 has no such setting; write oom_score_adj") },
-        { "cpu_rt_period", NoEffect("") },
-        { "cpu_rt_runtime", NoEffect("") },
+        IgnoredKeys.Keys,
         PlacementReader.OwnKeys,
         IdentityReader.OwnKeys,
         EndpointReader.OwnKeys,
@@ -131,8 +124,6 @@ internal static partial class ServiceReader
             DeployReader.CheckReservations(limit, draft.Spec);
         return draft.Spec;
     }
-
-    private static Action<Field, ServiceDraft> NoEffect(string why) => (field, _) => field.Warn(why.Length == 0 ? "has no effect" : $"has no effect: {why}");
 
     private static void ReadAnnotations(Field field, ServiceDraft service)
     {

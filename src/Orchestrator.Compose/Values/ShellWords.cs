@@ -10,7 +10,7 @@ namespace Orchestrator.Compose.Values;
 public static class ShellWords
 {
     /// <summary>Returns the first shell operator outside of quotes, such as | or &gt;, or null if there is none. The
-    /// text is not run by a shell, so the author gets a warning.</summary>
+    /// text is not run by a shell, so the operator could not work.</summary>
     public static char? FindOperator(string text)
     {
         var passed = new StringBuilder();

@@ -33,7 +33,7 @@ public sealed class DockerValueTests
     [InlineData("configs: [{ source: c, mode: '440' }]", "container.secrets[0].mode", "288")]
     [InlineData("configs: [{ source: c, mode: 420 }]", "container.secrets[0].mode", "420")]
     [InlineData("extra_hosts: ['m=10.0.0.1,10.0.0.2']", "container.extraHosts", """["m:10.0.0.1","m:10.0.0.2"]""")]
-    [InlineData("isolation: default, mem_swappiness: 0, oom_kill_disable: true", "container", """{"image":"x"}""")]
+    [InlineData("isolation: default, mem_swappiness: 0, oom_kill_disable: false", "container", """{"image":"x"}""")]
     [InlineData("security_opt: ['apparmor=docker-default', 'label:disable']", "container", """{"image":"x"}""")]
     [InlineData("volumes: ['/h:/h', '/h:/h']", "container.mounts[1]", "")]
     [InlineData("ports: ['81:80', '81:80/tcp']", "ports[1]", "")]
@@ -76,11 +76,6 @@ public sealed class DockerValueTests
         Assert.Contains(reason, Assert.Single(Load(text).Errors).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("services: { a: { image: x, command: 'a && b' } }",
-        "this command is started without a shell, so the program gets & ")]
-    [InlineData(
-        "services: { a: { image: x, configs: [{ source: c, mode: 440 }] } }\nconfigs: { c: { content: c } }",
-        "the file mode is 0670")]
     [InlineData("services: { a: { image: x, mem_limit: 64 } }", "add a unit")]
     [InlineData("services: { a: { image: x, deploy: { resources: { limits: { memory: '512' } } } } }", "add a unit")]
     [InlineData("services: { x-a: { image: x } }", "is taken for a service")]

@@ -6,15 +6,6 @@ namespace Orchestrator.Tests.Compose;
 /// <summary>Forms of published files that Docker Compose accepts.</summary>
 public sealed class PublishedFormsTests
 {
-    [Fact]
-    public void An_unknown_option_of_a_mount_is_ignored_with_a_warning()
-    {
-        var result = Load("volumes: [/traps:/traps:roz]");
-
-        Assert.False(result.Spec!.Services[0].Container.Mounts.Single().ReadOnly);
-        Assert.Contains(result.Warnings, warning => warning.Message.Contains("\"roz\"", StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("", "all")]
     [InlineData("environment: [NVIDIA_VISIBLE_DEVICES=all]", "all")]

@@ -29,7 +29,7 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
     {
         var container = workload.Present[0];
         var (name, mode) = (container.Config["Hostname"], container.Host["NetworkMode"].Text);
-        if (container.HasMachineName || mode.StartsWith("container:", StringComparison.Ordinal))
+        if (container.HasMachineName || mode == "host" || mode.StartsWith("container:", StringComparison.Ordinal))
             return null;
         var writes = workload.Present.Count == 1 && DataMount.Of(container).Any(mount => mount.IsWritable);
         return writes || !container.Id.StartsWith(name.Text, StringComparison.Ordinal) ? Word(name) : null;

@@ -5,6 +5,7 @@ services:
       - undeclared:/data
       - data:relative
       - data:/data:rw,nodev
+      - data:/data:rw
       - /a:/same
       - /b:/same/
       - /c:/

@@ -8,12 +8,12 @@ services:
     external_links: [redis]
     pull_refresh_after: 24h
     cpu_rt_period: 1400us
-    cpu_rt_runtime: 400ms
+    cpu_rt_runtime: 0
     runtime: runc
     pull_policy: daily
     network_mode: bridge
     container_name: a.one
-    logging: { driver: fluentd, options: { fluentd-address: "localhost:24224" } }
+    logging: { driver: none }
   b:
     image: x
     pull_policy: every_12h

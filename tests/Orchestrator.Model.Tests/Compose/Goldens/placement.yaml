@@ -24,6 +24,7 @@ services:
     image: cache
   batch:
     image: batch
+    devices: [/dev/nvidia0]
     deploy:
       resources:
         reservations:
