@@ -6,30 +6,37 @@ namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds the edits of Traefik's labels that no route follows. An exported file has both the labels and the
 /// routes that were made of them.</summary>
-public static class LabelChecks
+internal static class LabelChecks
 {
-    public static IEnumerable<ChangeFinding> Of(ClusterState state, StackSpec spec) =>
-        OfEditedLabels(state, spec).Concat(OfLostRoutes(state, spec));
+    private const string Enable = "traefik.enable";
 
-    private static IEnumerable<ChangeFinding> OfLostRoutes(ClusterState state, StackSpec spec) =>
-        from service in spec.Services.Where(each => each.Http.Count == 0)
-        let known = state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec
-        where known is { Http.Count: > 0 } && LabelsOf(service) is { Count: > 0 } now && now.SetEquals(LabelsOf(known))
-        select new ChangeFinding(
-            FindingKind.Routes, service.Name,
-            $"service {service.Name} loses its routes, although its Traefik labels stay",
-            "they make routes only with `x-orc-traefik: routes`, or after `orc cluster set traefik-labels=routes`");
+    public static IEnumerable<ChangeFinding> Of(StackChange stack, ChangeFacts facts) =>
+        from service in stack.Put is null || stack.IsReturn ? [] : stack.Services
+        where service.Before?.Spec.Http.Count > 0 && LabelsOf(service.After).Count > 0
+        let finding = Find(stack, service.Before!.Spec, service.After, facts.IgnoredLabels.Contains(service.After.Name))
+        where finding is not null
+        select finding.Identify("labels");
 
-    private static IEnumerable<ChangeFinding> OfEditedLabels(ClusterState state, StackSpec spec) =>
-        from service in spec.Services
-        let known = state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec
-        where known is { Http.Count: > 0 } && known.Http.Equals(service.Http)
-        where LabelsOf(service) is { Count: > 0 } labels && !labels.SetEquals(LabelsOf(known))
-        select new ChangeFinding(
-            FindingKind.Routes, service.Name,
-            $"service {service.Name}: its Traefik labels change, but its routes stay as they are",
-            "if the service has x-orc-http, change that, or remove it and write `x-orc-traefik: routes` at the top "
-            + "level");
+    private static ChangeFinding? Find(StackChange stack, ServiceSpec known, ServiceSpec next, bool hasOwnRoutes)
+    {
+        ChangeFinding Create(FindingKind kind, string problem, string remedy) =>
+            stack.Create(kind, next.Name, next.Name, $"service {next.Name} {problem}", remedy);
+        var isEdited = !LabelsOf(next).SetEquals(LabelsOf(known));
+        if (next.Http.Count == 0 && !isEdited)
+            return Create(
+                FindingKind.IgnoredLabels, "loses its routes, although its Traefik labels stay",
+                "they make routes only with `x-orc-traefik: routes`, or after `orc cluster set traefik-labels=routes`");
+        if (hasOwnRoutes && isEdited && known.Http.Equals(next.Http))
+            return Create(
+                FindingKind.IgnoredLabels, "gets other Traefik labels, but its routes stay as they are",
+                "change its x-orc-http, or remove that and write `x-orc-traefik: routes` at the top level");
+        return hasOwnRoutes || next.Http.Count == 0 || !HasEnable(known) || HasEnable(next) ? null : Create(
+            FindingKind.OpenRoute, $"keeps its routes, although it loses the label {Enable}",
+            $"write {Enable}=false to close them, or {Enable}=true to keep them");
+    }
+
+    private static bool HasEnable(ServiceSpec service) =>
+        LabelsOf(service).Any(label => label.Key.Equals(Enable, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Refuses a part that changes a middleware from which other services have their routes.</summary>
     public static IEnumerable<ChangeFinding> OfSharedMiddlewares(ClusterState state, StackSpec part) =>

@@ -36,7 +36,7 @@ internal sealed class SpecChecks(StackChange stack)
         .. AuthServices.Warnings(State, Examined, stack.Staying), .. OfStoppedServices(),
         .. ChangeFinding.NotesOf(FindingKind.Standby, StandbyRules.Warnings(Examined, State)),
         .. ChangeFinding.NotesOf(FindingKind.Isolation, IsolationFindings.Warnings(State, Examined)),
-        .. ImportChecks.Of(State, Examined), .. LabelChecks.Of(State, Examined), .. OutageChecks.Of(State, Examined),
+        .. ImportChecks.Of(State, Examined), .. OutageChecks.Of(State, Examined),
         .. DeviceVolumes.Warnings(Examined), .. OfOlderSiblings(), .. OpenPathChecks.Of(stack),
         .. DeviceChecks.Of(State, Examined),
         .. ChangeFinding.NotesOf(

@@ -23,8 +23,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "stopped-stack", "An edit leaves the services of a stopped stack stopped.");
 
     public static readonly FindingKind Routes = Note(
-        "routes",
-        "A route ignores its labels, is open below a protected one, or has trouble with its certificate or login.");
+        "routes", "A route has trouble with its certificate or login.");
 
     public static readonly FindingKind Ports = Note(
         "ports", "The cluster has chosen a published port, or another program uses it.");
@@ -155,7 +154,15 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static readonly FindingKind LostValue = Risk(
         "lost-value", RiskKind.UnsetVariable,
-        "A secret becomes empty. Or a value does, because the file with its variable is missing.");
+        "A variable that is not set, or is empty, empties or cuts a value. Or a secret is empty.",
+        "unset-variable", "empty-value");
+
+    public static readonly FindingKind OpenRoute = Risk(
+        "open-route", RiskKind.OpenRoute,
+        "A route is open below a protected one, or stays although its service loses `traefik.enable`.");
+
+    public static readonly FindingKind IgnoredLabels = Risk(
+        "ignored-labels", RiskKind.IgnoredLabels, "The routes of a service do not follow its labels for Traefik.");
 
     public static readonly FindingKind OpenPort = Risk(
         "open-port", RiskKind.OpenPort,

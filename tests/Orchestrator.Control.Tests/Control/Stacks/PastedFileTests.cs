@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Users;
 using Xunit;
@@ -93,19 +94,19 @@ public sealed class PastedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_edit_of_a_Traefik_label_moves_the_route_or_is_named()
+    public async Task An_edit_of_a_Traefik_label_moves_the_route_or_stops_the_apply()
     {
         var project = _cluster.Shop(
             "expose: [80], labels: ['traefik.http.routers.web.rule=Host(`a.test`)']", "x-orc-traefik: routes");
         await Owner.ApplyTextAsync(project);
         var read = await Owner.ReadTextAsync();
 
-        foreach (var (text, host) in new[] { (read.Compose, "a.test"), (read.Text.Compose, "b.test") })
-        {
-            project.Compose = text.Replace("`a.test", "`b.test", StringComparison.Ordinal);
-            var done = await Owner.ApplyTextAsync(project);
-            Assert.Equal(host, _cluster.State.Services["shop/web"].Spec.Http[0].Host);
-            Assert.Equal(host == "a.test", $"{done}".Contains("its routes stay", StringComparison.Ordinal));
-        }
+        project.Compose = read.Compose.Replace("`a.test", "`b.test", StringComparison.Ordinal);
+        var refusal = await Owner.RefusedAsync("Api/ApplyCompose", project, StatusCode.FailedPrecondition);
+        project.Compose = read.Text.Compose.Replace("`a.test", "`b.test", StringComparison.Ordinal);
+        await Owner.ApplyTextAsync(project);
+
+        Assert.Contains("(risk: ignored-labels)", refusal);
+        Assert.Equal("b.test", _cluster.State.Services["shop/web"].Spec.Http[0].Host);
     }
 }
