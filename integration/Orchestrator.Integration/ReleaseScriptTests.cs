@@ -18,9 +18,7 @@ public sealed class ReleaseScriptTests(Lab lab) : LabTest
         var second = await ApplyAsync("VERSION=2");
 
         second.Succeeded();
-        Assert.Contains("(question: unset-variable)", second.Error);
         Assert.Equal("2\n", (await lab.OrcAsync("exec", $"{Name}/web", "cat", "/app/lib/code")).Succeeded());
-        Assert.Contains("MAINTENANCE is no longer set", (await lab.OrcAsync("doctor")).Output);
         (await lab.OrcAsync("exec", $"{Name}/web", "touch", "/app/lib/upload", "/bin/upload")).Succeeded();
         var third = await ApplyAsync("VERSION=3");
         Assert.Equal((1, 2), (third.ExitCode, third.Error.Split("(risk: other-data)").Length - 1));
@@ -36,7 +34,7 @@ public sealed class ReleaseScriptTests(Lab lab) : LabTest
                 image: {{Lab.Registry}}/busybox:1
                 command: [sleep, "9999"]
                 stop_signal: SIGKILL
-                environment: { MAINTENANCE: "${MAINTENANCE}" }
+                environment: { MAINTENANCE: "${MAINTENANCE:-}" }
                 volumes: ["{{Releases}}/${VERSION}:/app", "static:/bin"]
                 deploy: { placement: { constraints: [node.hostname==agent1] } }
             volumes:

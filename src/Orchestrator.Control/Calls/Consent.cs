@@ -15,7 +15,8 @@ internal sealed record Consent(IReadOnlyCollection<string> Accepted, bool Asks =
     /// <summary>The command that takes --accept, if the author cannot add it to the present one.</summary>
     public string Command { get; init; } = "";
 
-    public bool Accepts(ChangeFinding finding) => HasSeen(finding) || Accepted.Contains(finding.Kind.Name);
+    public bool Accepts(ChangeFinding finding) =>
+        HasSeen(finding) || finding.Kind.FormerNames.Append(finding.Kind.Name).Any(Accepted.Contains);
 
     public bool HasSeen(ChangeFinding finding) => finding.Id.Length > 0 && Accepted.Contains(finding.Id);
 

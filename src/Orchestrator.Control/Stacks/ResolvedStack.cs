@@ -13,7 +13,7 @@ namespace Orchestrator.Control.Stacks;
 internal sealed record ResolvedStack(
     StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, ProjectAnswer Files)
 {
-    private const int UnsetMost = 500, NameLengthMost = 200;
+    private const int UnsetMost = 500, MaxGaps = 2000, NameLengthMost = 200;
 
     /// <summary>The objects that the client has sent, if they are not the whole stack.</summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
@@ -76,10 +76,12 @@ internal sealed record ResolvedStack(
     {
         if (project is null)
             return this;
-        var unset = project.Unset.Where(each => each.Name.Length <= NameLengthMost).Take(UnsetMost).ToList();
+        var unset = project.Unset.Where(each => each.Name.Length <= NameLengthMost).Take(MaxGaps).ToList();
+        var empty = project.Empty.Take(MaxGaps).ToList();
         var record = new ProjectRecord
         {
-            Unset = { unset.Select(each => each.Name).Distinct() }, Home = StackHomes.After(State, Spec, project.Home),
+            Unset = { unset.Select(each => each.Name).Distinct().Take(UnsetMost) },
+            Home = StackHomes.After(State, Spec, project.Home), Gaps = MarkGaps(ValueGap.All(Spec, unset, empty)),
         };
         record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
         record.Inactive.Add(project.Inactive.Where(name => name.Length <= NameLengthMost).Take(UnsetMost));
@@ -88,12 +90,22 @@ internal sealed record ResolvedStack(
         var facts = Facts with
         {
             Unset = unset,
-            Empty = [.. project.Empty.Take(UnsetMost)],
-            VariableFiles = project.VariableFiles,
+            Empty = empty,
+            IgnoredLabels = project.IgnoredLabels,
             IsNamedByDirectory = project.IsNamedByDirectory,
             NamedBy = project.NamedBy,
         };
         return this with { Facts = facts, Project = isRecorded ? record : null };
+    }
+
+    // Nobody has accepted a new gap of a service that the apply leaves as it is.
+    private GapMarks? MarkGaps(IEnumerable<ValueGap> gaps)
+    {
+        var known = State.Stacks.GetValueOrDefault(Spec.Name)?.Project;
+        var applied = gaps.Where(gap => !gap.IsWritten
+            && (Scope?.Kept.ContainsKey(gap.Service) != true || gap.IsIn(known)));
+        return State.FormatLevel < FormatLevel.Eighth ? null
+            : new GapMarks { Marks = { applied.Select(gap => gap.Mark).Distinct() } };
     }
 
     // Only an apply from a directory tells where the stack comes from, so no other way replaces its facts.

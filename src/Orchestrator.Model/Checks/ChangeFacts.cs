@@ -19,8 +19,8 @@ public sealed record ChangeFacts
     /// <summary>The places of the variables that are set, but empty.</summary>
     public IReadOnlyList<UnsetVariable> Empty { get; init; } = [];
 
-    /// <summary>The names of the project's files of variables, such as ".env".</summary>
-    public IReadOnlyList<string> VariableFiles { get; init; } = [];
+    /// <summary>The services whose labels for Traefik make no routes, because they have routes of their own.</summary>
+    public IReadOnlyList<string> IgnoredLabels { get; init; } = [];
 
     /// <summary>True if only the name of the project's directory has chosen the stack.</summary>
     public bool IsNamedByDirectory { get; init; }
@@ -30,9 +30,6 @@ public sealed record ChangeFacts
 
     /// <summary>The secrets, configs and files that would become cipher text, such as "secret password".</summary>
     public IReadOnlyList<string> CipherTexts { get; init; } = [];
-
-    /// <summary>The names of the secrets that have a content, and would get an empty one.</summary>
-    public IReadOnlyList<string> EmptiedSecrets { get; init; } = [];
 
     /// <summary>The secrets that are new and empty, and all secrets and configs whose content becomes empty.</summary>
     public IReadOnlyList<SecretSpec> EmptyContents { get; init; } = [];

@@ -34,6 +34,7 @@ public static class ChangeFindings
             .. demand is null ? stacks.SelectMany(stack => new SpecChecks(stack).Find())
                 : new DemandPlan(before, after, demand.Stack).ListFindings(),
             .. change.Operations.Select(operation => OfScale(before, operation.ScaleService)).OfType<ChangeFinding>(),
+            .. stacks.SelectMany(stack => new GapChecks(stack, facts).Find().Concat(LabelChecks.Of(stack, facts))),
             .. stacks.SelectMany(stack => OfData(stack, after, records, facts)),
             .. UntiedChecks.OfMoves(before, after, facts), .. HolderChecks.Of(before, after),
             .. MemberChecks.Of(before, after), .. RemovalChecks.OfMoves(before, change),
@@ -59,7 +60,7 @@ public static class ChangeFindings
             .. new ReplicaChecks(stack, after).Find(), .. new EmptyMountChecks(stack, after).Find(),
             .. OpenPortChecks.Of(stack),
             .. new UntiedChecks(stack, facts).Find(), .. ConstraintChecks.Of(stack), .. UnusedBackupChecks.Of(stack),
-            .. PasswordChecks.Of(stack, after), .. new EmptyValueChecks(stack, facts).Find(),
+            .. PasswordChecks.Of(stack, after),
         ];
     }
 }

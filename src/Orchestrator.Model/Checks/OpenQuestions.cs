@@ -31,14 +31,12 @@ public static class OpenQuestions
         from question in stack.Questions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
         let shown = OfSharedPath(state, service, question)
-            ?? OfUnsetVariable(stack, question)
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, service, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
             ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
             ?? PasswordChecks.FindOpen(stack.Name, question, nowMs)
-            ?? EmptyValueChecks.FindOpen(stack, service, question, nowMs)
         where shown is not null
         select new Finding(shown) { Subject = question.Kind, Stack = stack.Name, About = question.Subject };
 
@@ -79,17 +77,6 @@ public static class OpenQuestions
             Remedy = !isAway ? "compare the name with orc volume ls"
                 : !VolumeNames.Tying(service.Stack, service.Spec, 1).Any() ? HolderChecks.Remedy
                 : $"move its data to {sources[0].Hostname} with orc volume move",
-        };
-    }
-
-    private static Finding? OfUnsetVariable(Stack stack, OpenQuestion question)
-    {
-        if (question.Kind != FindingKind.UnsetVariable.Name || stack.Project?.Unset.Contains(question.Subject) != true)
-            return null;
-        return new Finding
-        {
-            Problem = $"a value of stack {stack.Name} is empty, because {question.Subject} is no longer set",
-            Remedy = $"apply the stack with that variable, or write ${{{question.Subject}:-}} if it may be empty",
         };
     }
 

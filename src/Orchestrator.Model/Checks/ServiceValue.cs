@@ -15,11 +15,16 @@ internal sealed record ServiceValue(string Key, string Name, string Text)
         .. container.SecretEnvironment.Select(pair => new ServiceValue(SecretEnvironment.Key, pair.Key, pair.Value)),
         .. container.Labels.Select(pair => new ServiceValue("labels", pair.Key, pair.Value)),
         .. spec.Labels.Select(pair => new ServiceValue("deploy.labels", pair.Key, pair.Value)),
+        .. WordsOf(spec, container).Where(words => words.Text.Length > 0),
+    ];
+
+    private static ServiceValue[] WordsOf(ServiceSpec spec, ContainerSpec container) =>
+    [
         Words("command", container.Command), Words("entrypoint", container.Entrypoint),
-        Words("healthcheck", container.Healthcheck?.Test ?? []), Words("user", container.User),
+        Words("healthcheck.test", container.Healthcheck?.Test ?? []), Words("user", container.User),
         Words("hostname", container.Hostname), Words("working_dir", container.WorkingDir),
         Words("image", container.Image), Words("extra_hosts", container.ExtraHosts),
-        Words("x-orc-http", spec.Http.Select(route => route.Host + route.Path)),
+        Words("ports", spec.Ports.Select(port => $"{port.HostIp}:{port.Published}:{port.Target}/{port.Protocol}")),
     ];
 
     /// <summary>Returns whether the text is an earlier one from which parts are missing.</summary>
@@ -31,12 +36,10 @@ internal sealed record ServiceValue(string Key, string Name, string Text)
         return found == Text.Length && Text.Length < earlier.Length;
     }
 
-    /// <summary>Returns whether a compose file has set this value at the place of the variable.</summary>
-    public bool Has(UnsetVariable unset) => Name.Length == 0
-        ? unset.Field.Contains($".{Key}", StringComparison.Ordinal)
-        : unset.Field == Name || unset.Field.EndsWith($".{Field}", StringComparison.Ordinal)
-            || (unset.Field.Contains($".{Key}[", StringComparison.Ordinal)
-                && unset.Text.StartsWith($"{Name}=", StringComparison.Ordinal));
+    /// <summary>Returns whether a compose file has set this value at the place of the gap.</summary>
+    public bool Has(ValueGap gap) => gap.Field == Field
+        || (gap.Field.StartsWith($"{Key}[", StringComparison.Ordinal)
+            && (Name.Length == 0 || gap.Variable.Text.StartsWith($"{Name}=", StringComparison.Ordinal)));
 
     private static ServiceValue Words(string key, params IEnumerable<string> words) =>
         new ServiceValue(key, "", string.Join(' ', words));

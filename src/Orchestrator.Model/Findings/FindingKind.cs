@@ -77,13 +77,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "shared-path", RiskKind.SecondWriter,
         "A service writes to a path to which a different service of another stack writes.");
 
-    public static readonly FindingKind UnsetVariable = Question(
-        "unset-variable", RiskKind.UnsetVariable, "A value becomes empty, because its variable is no longer set.");
-
-    public static readonly FindingKind EmptyValue = Question(
-        "empty-value", RiskKind.UnsetVariable,
-        "A value or a part of it becomes empty, as after a failed lookup in a vault. Or a new secret is empty.");
-
     public static readonly FindingKind OtherPassword = Question(
         "other-password", RiskKind.OtherPassword,
         "A generated secret gets another value, or a database with data gets a new generated secret.");
@@ -218,14 +211,17 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 
     public static IReadOnlyList<FindingKind> All => Known;
 
+    /// <summary>The names of the kinds that this one has replaced. <c>--accept</c> takes them, too.</summary>
+    public IReadOnlyList<string> FormerNames { get; private init; } = [];
+
     private static FindingKind Note(string name, string meaning) =>
         Add(new FindingKind(name, FindingWeight.Note, meaning));
 
     private static FindingKind Question(string name, RiskKind reported, string meaning) =>
         Add(new FindingKind(name, FindingWeight.Question, meaning, reported));
 
-    private static FindingKind Risk(string name, RiskKind reported, string meaning) =>
-        Add(new FindingKind(name, FindingWeight.Risk, meaning, reported));
+    private static FindingKind Risk(string name, RiskKind reported, string meaning, params string[] formerNames) =>
+        Add(new FindingKind(name, FindingWeight.Risk, meaning, reported) { FormerNames = formerNames });
 
     private static FindingKind Refusal(string name, string meaning) =>
         Add(new FindingKind(name, FindingWeight.Refusal, meaning));

@@ -200,7 +200,8 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
             // each volume with files.
             request.Accept.Add([FindingKind.SharedPath.Name, FindingKind.MissingVolume.Name]);
             request.Accept.Add(plan.Risks
-                .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText).Select(risk => risk.Id));
+                .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText or RiskKind.UnsetVariable)
+                .Select(risk => risk.Id));
             var answer = await new OfferedProject(files).ApplyAsync(session, request, cancellation);
             changes.Add((name, ApplyCommand.Print(session, name, answer)));
         }

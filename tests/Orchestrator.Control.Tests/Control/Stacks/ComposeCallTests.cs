@@ -176,7 +176,7 @@ public sealed class ComposeCallTests : IAsyncLifetime
 
         Assert.Contains("privileged", await _user.RefusedAsync("Api/StartRun", RunOf(privileged)));
         Assert.Contains("/etc", await _user.RefusedAsync("Api/StartRun", mounting));
-        Assert.Contains("secret key would become empty", (await _user.TryAsync("Api/StartRun", emptied)).Text);
+        Assert.Contains("secret key would be empty", (await _user.TryAsync("Api/StartRun", emptied)).Text);
         emptied.Project.Accept.Add("lost-value");
         await _user.AskAsync("Api/StartRun", emptied);
     }

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Tests.Control.Users;
 using Xunit;
 
@@ -14,9 +13,9 @@ public sealed class EmptyValueTests
     [InlineData("environment: [KEY]", "", "environment.KEY of service web")]
     [InlineData("env_file: app.env", "", "environment.KEY of service web")]
     [InlineData("environment: ['URL=pg://a:${KEY}@db']", "", "because the variable KEY is empty")]
-    [InlineData("command: [serve, '--key=${KEY:-}']", "", "command of service web")]
+    [InlineData("command: [serve, '--key=${KEY}']", "", "command of service web")]
     [InlineData("configs: [key]", "configs: {key: {environment: KEY} }", "config key would be empty")]
-    public async Task A_value_that_becomes_empty_is_a_question_while_it_is_true(string keys, string rest, string said)
+    public async Task A_value_that_becomes_empty_stops_a_script(string keys, string rest, string said)
     {
         await using var cluster = await TeamCluster.StartAsync();
         ComposeProject Shop(string key) => new ComposeProject(cluster.Shop(keys, rest))
@@ -25,19 +24,29 @@ public sealed class EmptyValueTests
         };
         await cluster.Owner.AskAsync("Api/ApplyCompose", Shop("from-the-vault"));
 
-        var asked = new ComposeProject(Shop("")) { Asks = true };
-        var question = await cluster.Owner.RefusedAsync("Api/ApplyCompose", asked, StatusCode.FailedPrecondition);
-        var warnings = $"{(await cluster.Owner.AskAsync("Api/ApplyCompose", Shop("")))["warnings"]}";
+        var refusal = await cluster.Owner.RefusedAsync("Api/ApplyCompose", Shop(""), StatusCode.FailedPrecondition);
 
-        Assert.All([question, warnings], text => Assert.Contains(said, text));
-        Assert.DoesNotContain("from-the-vault", question + warnings);
-        Assert.Equal("empty-value", Assert.Single(ListOpen(cluster)).Subject);
-        await cluster.Owner.AskAsync("Api/ApplyCompose", Shop("from-the-vault"));
-        Assert.Empty(ListOpen(cluster));
+        Assert.Contains(said, refusal);
+        Assert.DoesNotContain("from-the-vault", refusal);
+        await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(Shop("")) { Accept = { "empty-value" } });
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Shop(""));
     }
 
     [Fact]
-    public async Task A_new_empty_secret_is_a_question_and_an_emptied_one_stays_a_risk()
+    public async Task An_accepted_gap_stops_no_later_release()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var shop = cluster.Shop("dns: '${DNS}'");
+        await cluster.Owner.RefusedAsync("Api/ApplyCompose", shop, StatusCode.FailedPrecondition);
+        await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Accept = { "unset-variable" } });
+
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("dns: '${DNS}', environment: {NEW: '${NEW}'}"));
+
+        Assert.Contains("NEW", cluster.State.Services["shop/web"].Spec.Container.Environment.Keys);
+    }
+
+    [Fact]
+    public async Task A_secret_that_is_or_becomes_empty_is_a_risk()
     {
         await using var cluster = await TeamCluster.StartAsync();
         ComposeProject Shop(string key) =>
@@ -46,16 +55,15 @@ public sealed class EmptyValueTests
                 Environment = { ["KEY"] = key },
             };
 
-        Assert.Contains("secret key would be empty", $"{await cluster.Owner.AskAsync("Api/ApplyCompose", Shop(""))}");
-        Assert.Single(ListOpen(cluster));
+        var refusal = await cluster.Owner.RefusedAsync("Api/ApplyCompose", Shop(""), StatusCode.FailedPrecondition);
+        Assert.Contains("secret key would be empty", refusal);
         await cluster.Owner.AskAsync("Api/ApplyCompose", Shop("from-the-vault"));
-        Assert.Empty(ListOpen(cluster));
         await cluster.Owner.RefusedAsync("Api/ApplyCompose", Shop(""), StatusCode.FailedPrecondition);
         Assert.Contains("secret a is empty", $"{await cluster.Owner.AskAsync("Api/CreateSecret", "'name':'a'")}");
     }
 
     [Fact]
-    public async Task A_variable_that_may_be_unset_and_one_that_was_always_empty_are_no_question()
+    public async Task A_variable_that_may_be_unset_and_one_that_was_always_empty_are_no_risk()
     {
         await using var cluster = await TeamCluster.StartAsync();
         var shop = cluster.Shop("environment: {DEBUG: '${DEBUG:-}', EXTRA: '${EXTRA}'}");
@@ -65,9 +73,6 @@ public sealed class EmptyValueTests
 
         await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Asks = true });
 
-        Assert.Empty(ListOpen(cluster));
+        Assert.Equal("", cluster.State.Services["shop/web"].Spec.Container.Environment["DEBUG"]);
     }
-
-    private static IEnumerable<Finding> ListOpen(TeamCluster cluster) =>
-        OpenQuestions.Of(cluster.State, cluster.State.NowMs);
 }

@@ -93,7 +93,8 @@ public sealed class StackPartTests
         var version = VersionOfKey(cluster);
 
         await cluster.Owner.AskAsync(
-            Apply, $"'spec':{{'name':'other','secrets':[{{'name':'key','version':'{version}'}}]}}");
+            Apply,
+            $"'spec':{{'name':'other','secrets':[{{'name':'key','version':'{version}'}}]}},'accept':['lost-value']");
 
         Assert.NotEqual(version, cluster.State.Stacks["other"].Spec.Secrets[0].Version);
     }
