@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Display;
 
@@ -16,18 +17,19 @@ public static class ServiceAddresses
         var hosting = replicas.Where(replica => replica.ServiceId == service.Id && replica.IsServing())
             .Select(replica => replica.NodeId).ToHashSet();
         var own = usable.Find(node => hosting.Contains(node.Id));
-        var ports = service.Spec.Ports.Where(port => port.Published > 0)
-            .Select(port => Describe(port, port.Mode == PortMode.Host ? own : usable.FirstOrDefault()));
+        var ports = PortRun.Of(service.Spec.Ports.Where(port => port.Published > 0))
+            .Select(run => Describe(run, run.First.Mode == PortMode.Host ? own : usable.FirstOrDefault()));
         var routes = service.Spec.Http.Select(route => Describe(route, usable.FirstOrDefault()));
         return [.. routes.Concat(ports).Distinct()];
     }
 
-    private static string Describe(PortSpec port, Node? node)
+    private static string Describe(PortRun run, Node? node)
     {
-        var host = port.HostIp is "" or "0.0.0.0" or "::" ? AddressOf(node) : port.HostIp;
+        var port = run.First;
+        var host = Ports.AddressOf(port).Length == 0 ? AddressOf(node) : port.HostIp;
         var protocol = port.Protocol == Protocol.Tcp ? "" : $"/{port.Protocol.ToString().ToLowerInvariant()}";
         var place = port.HostIp is "::1" || host.StartsWith("127.", StringComparison.Ordinal) ? " on the nodes" : "";
-        return $"{Bracket(host)}:{port.Published}{protocol}{place}";
+        return $"{Bracket(host)}:{run.Published}{protocol}{place}";
     }
 
     private static string Describe(HttpRoute route, Node? node) => $"{(route.HasTls() ? "https" : "http")}://"

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Display;
@@ -36,7 +37,7 @@ public static partial class Text
     public static string Ports(ServiceSpec spec) => Ports(spec.Ports, spec.Http);
 
     public static string Ports(IEnumerable<PortSpec> ports, IEnumerable<HttpRoute> routes) =>
-        string.Join(", ", [.. ports.Where(p => p.Published > 0).Select(Port), .. routes.Select(Route)]);
+        string.Join(", ", [.. PortRun.Of(ports.Where(p => p.Published > 0)).Select(Port), .. routes.Select(Route)]);
 
     internal static long NowMs(TimeProvider? clock) =>
         (clock ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
@@ -45,9 +46,9 @@ public static partial class Text
         $"{(route.HasTls() ? "https" : "http")}://{HttpRoutes.Name(route)}->"
         + (route.Port == 0 ? route.Options?.Redirect?.Url?.To : $"{route.Port}");
 
-    private static string Port(PortSpec port) =>
-        $"{(port.HostIp.Length > 0 ? port.HostIp + ":" : "")}{port.Published}->{port.Target}"
-        + $"/{port.Protocol.ToString().ToLowerInvariant()}{(port.Mode == PortMode.Host ? " (host)" : "")}";
+    private static string Port(PortRun run) =>
+        $"{(run.First.HostIp.Length > 0 ? run.First.HostIp + ":" : "")}{run.Published}->{run.Targets}"
+        + $"/{run.First.Protocol.ToString().ToLowerInvariant()}{(run.First.Mode == PortMode.Host ? " (host)" : "")}";
 
     private static string Age(TimeSpan age) => age switch
     {

@@ -116,7 +116,6 @@ internal sealed class KernelTable(bool ipv6) : IDisposable
         transaction.Commit(Netfilter);
         foreach (var backend in reached)
             Connections.DeleteUdpAnsweredBy(backend);
-        foreach (var port in Rules.NewUdpPorts)
-            Connections.DeleteUdpSentTo(port);
+        Connections.DeleteUdpSentTo(Rules.NewUdpPorts.ToHashSet());
     }
 }

@@ -24,7 +24,7 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
     private const ushort TupleIp = 1, TupleProtocol = 2, TupleZone = 3, IpSource = 1, IpDestination = 2, Ipv6Source = 3, Ipv6Destination = 4;
     private const ushort ProtocolNumber = 1, ProtocolSourcePort = 2, ProtocolDestinationPort = 3;
     private const ushort FilterOriginal = 1, FilterReply = 2;
-    private const uint MatchIpSource = 1, MatchProtocol = 8, MatchDestinationPort = 32;
+    private const uint MatchIpSource = 1, MatchProtocol = 8;
     private const byte Tcp = 6, Udp = 17;
 
     // These states are defined in include/uapi/linux/netfilter/nf_conntrack_tcp.h.
@@ -76,15 +76,11 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
         return [.. dumps.SelectMany(dump => _socket.Dump(dump, "list connections", Choose))];
     }
 
-    /// <summary>Deletes the kernel's records of UDP flows to this destination port. With such a record, all packets of
-    /// a client go to the same server. Without it, the kernel chooses a server again for the next packet.</summary>
+    /// <summary>Deletes the kernel's records of UDP flows to these ports, so that it chooses a server again for
+    /// the next packet. It reads the table once, because a service may publish thousands of ports.</summary>
     /// <returns>The number of deleted entries.</returns>
-    public int DeleteUdpSentTo(ushort port) => DeleteAll(
-        Dump()
-            .Nest(TupleOriginal, tuple => tuple
-                .Nest(TupleProtocol, protocol => protocol.Number(ProtocolNumber, Udp).NetworkOrder(ProtocolDestinationPort, port)))
-            .Nest(Filter, filter => filter.Number(FilterOriginal, MatchProtocol | MatchDestinationPort)),
-        flow => flow.Protocol == Udp && flow.DestinationPort == port).Count;
+    public int DeleteUdpSentTo(IReadOnlySet<ushort> ports) => ports.Count == 0 ? 0
+        : DeleteAll(Of(Udp), flow => flow.Protocol == Udp && ports.Contains(flow.DestinationPort)).Count;
 
     /// <summary>Deletes the records of connections that this address has opened.</summary>
     /// <param name="address">The client.</param>
