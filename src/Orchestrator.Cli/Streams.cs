@@ -39,8 +39,8 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     /// </summary>
     public Func<bool> IsInForeground { get; init; } = () => true;
 
-    /// <summary>Tells whether a redirected file or a pipe has bytes that nobody has read.</summary>
-    public Func<bool> HasUnreadInput { get; init; } = () => In.CanSeek && In.Length > In.Position;
+    /// <summary>True if the input is a file or a pipe, and no terminal.</summary>
+    public bool IsFed { get; init; } = true;
 
     /// <summary>True if all streams are the terminal of a person.</summary>
     public bool IsPersonal => CanAsk && Terminal && !IsInCi && IsInForeground();
@@ -61,7 +61,7 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
         CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected,
         IsInCi = Environment.GetEnvironmentVariable("CI") is not (null or "" or "false" or "0"),
         IsInForeground = StandardInput.IsInForeground,
-        HasUnreadInput = StandardInput.HasUnreadBytes,
+        IsFed = Console.IsInputRedirected,
     };
 
     // Opens a standard stream without the class Console. Console would read input through its own line editor, and

@@ -17,6 +17,7 @@ internal static class ExecCommand
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var start = options.Read(parse);
+            start.Interactive |= session.Streams.IsFed && !start.Detach && !options.ChoosesStreams(parse);
             if (await LocalStreams.FindAsync(session, start.Replica, cancellation) is { } container)
             {
                 start.Replica = container.Id;

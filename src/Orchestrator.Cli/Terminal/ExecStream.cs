@@ -46,10 +46,7 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         var reading = start.Interactive ? ReadInputAsync(ended.Token) : Task.CompletedTask;
         try
         {
-            var exitCode = await ReceiveAsync(call.ResponseStream);
-            if (!start.Interactive && session.Streams.HasUnreadInput())
-                session.Note("the command has not got the standard input; add -i to forward it");
-            return exitCode;
+            return await ReceiveAsync(call.ResponseStream);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Cancelled && cancellation.IsCancellationRequested)
         {
