@@ -11,6 +11,9 @@ internal sealed record ImageAnswer(string Digest, IEnumerable<string> Volumes)
     /// </summary>
     public string? Warning { get; init; }
 
+    /// <summary>True if the registry may have a newer image for the tag, but could not be asked.</summary>
+    public bool MayBeStale { get; init; }
+
     /// <summary>
     /// The reason why the image cannot be used, or null. If there is a reason, the whole stack is refused.
     /// </summary>

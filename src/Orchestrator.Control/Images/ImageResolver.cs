@@ -1,5 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
+using Orchestrator.Model.Findings;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
@@ -33,7 +35,7 @@ internal sealed class ImageResolver(RegistryClient registry)
 
     /// <summary>
     /// Adds the digests of the images to <paramref name="spec"/>, their platforms, and the volumes that they declare.
-    /// Returns warnings.
+    /// Returns notes, and a risk for each tag that could not be looked up.
     /// </summary>
     /// <param name="spec">The spec of a stack.</param>
     /// <param name="state">The cluster's state. It has the digests of images that are in use already.</param>
@@ -42,7 +44,7 @@ internal sealed class ImageResolver(RegistryClient registry)
     /// <param name="hints">The facts about the images that are not in the spec; null for none.</param>
     /// <exception cref="Grpc.Core.RpcException">An image is not available. The message has the service, the image and
     /// the registry's answer.</exception>
-    public async Task<IReadOnlyList<string>> ResolveAsync(
+    public async Task<IReadOnlyList<ChangeFinding>> ResolveAsync(
         StackSpec spec, ClusterState state, CancellationToken cancellation, bool isRun = false,
         ImageHints? hints = null)
     {
@@ -74,7 +76,7 @@ internal sealed class ImageResolver(RegistryClient registry)
             RecordedPlatforms.Resolve(state, spec.Name, service, answer.Platforms);
             if (!isRun)
                 warnings.AddRange(UnnamedVolumes.Resolve(service, answer.Volumes));
-            if (answer.Warning is not null)
+            if (answer.Warning is not null && (isRun || !answer.MayBeStale))
                 warnings.Add($"service {service.Name}: image {service.Container.Image} {answer.Warning}");
             if (!isRun && UpdateRecords.FindHolder(state, spec, service) is { UpdateRecord.BehindSinceMs: > 0 } behind
                 && behind.Name == service.Name && behind.UpdateRecord.Newest != answer.Digest)
@@ -88,8 +90,21 @@ internal sealed class ImageResolver(RegistryClient registry)
             warnings.AddRange(OverlapWarnings.Resolve(spec));
         var errors = pulled.Zip(answers).Where(a => a.Second.Error is not null)
             .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
-        return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));
+        var stale = pulled.Zip(answers).Where(a => a.Second.MayBeStale && !isRun)
+            .Select(a => DescribeStale(spec.Name, a.First, a.Second));
+        return errors.Count == 0 ? [.. ChangeFinding.NotesOf(FindingKind.Images, warnings), .. stale]
+            : throw Refusals.Precondition(string.Join("\n", errors));
     }
+
+    private static ChangeFinding DescribeStale(string stack, ServiceSpec service, ImageAnswer answer) =>
+        new ChangeFinding(
+            FindingKind.StaleImage, service.Container.Image,
+            $"service {service.Name}: image {service.Container.Image} {answer.Warning}",
+            "apply again when the registry answers")
+        {
+            Stack = stack,
+            Service = service.Name,
+        }.Identify(answer.Digest);
 
     /// <summary>Returns the hints with which an apply follows no tag that nobody has pulled.</summary>
     public ImageHints KeepDigests(StackSpec spec, ClusterState state, ImageHints hints)
@@ -182,6 +197,7 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (hints.Unbuilt.Contains(service.Name))
             return new ImageAnswer("", []);
         var copy = nodes.FindCopy(reference, service.Platform);
+        ImageAnswer AsFallback(ImageAnswer earlier) => earlier with { MayBeStale = reference.Digest is null };
         var patience = known is null && copy is null ? Timeout.InfiniteTimeSpan : Patience;
         try
         {
@@ -189,25 +205,27 @@ internal sealed class ImageResolver(RegistryClient registry)
         }
         catch (RegistryException e) when (known is not null && (!e.IsMissing || nodes.HasCopy(known)))
         {
-            return KeepKnownDigest(service, known, e.Message);
+            // A registry that lacks the tag has no newer image for it.
+            var earlier = KeepKnownDigest(service, known, e.Message);
+            return e.IsMissing ? earlier : AsFallback(earlier);
         }
         catch (RegistryException e)
         {
             return copy is not null && e.IsTransient
-                ? nodes.AnswerWith(copy, service, nodes.ReasonFor(copy, e.Message))
+                ? AsFallback(nodes.AnswerWith(copy, service, nodes.ReasonFor(copy, e.Message)))
                 : new ImageAnswer("", []) { Error = e.Message };
         }
         catch (Grpc.Core.RpcException e) when (known is not null)
         {
             // The login cannot be read now, so the registry cannot be asked.
-            return KeepKnownDigest(service, known, e.Status.Detail);
+            return AsFallback(KeepKnownDigest(service, known, e.Status.Detail));
         }
         catch (TimeoutException)
         {
             var reason = registry.FindRateLimit(reference.Registry, Patience)?.Message
                 ?? $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
-            return known is not null ? KeepKnownDigest(service, known, reason)
-                : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason));
+            return AsFallback(known is not null ? KeepKnownDigest(service, known, reason)
+                : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason)));
         }
     }
 

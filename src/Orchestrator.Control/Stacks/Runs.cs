@@ -51,7 +51,8 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             RenamedMounts.Resolve(store.State, whole);
             confinement.CheckService(start.Spec);
             if (start.Spec.Container.ImageDigest.Length == 0)
-                warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
+                warnings = (await images.ResolveAsync(whole, store.State, cancellation, isRun: true))
+                    .Select(note => note.Problem).ToList();
             warnings = [.. warnings, .. RecordedPlatforms.Warnings(store.State, whole).Select(note => note.Describe())];
             confinement.CheckService(start.Spec);
         }

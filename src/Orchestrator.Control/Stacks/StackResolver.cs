@@ -53,7 +53,7 @@ internal sealed class StackResolver(
         var trial = preview is null ? spec : PreviewMounts.WithoutOffered(spec, offer);
         Validate(new PutStack { Spec = trial, Unstarted = { hints.Scope?.Unstarted ?? [] } }, store.State);
         hints = KeepImages(spec, stored, hints);
-        Remark(FindingKind.Images, await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
+        remarks.AddRange(await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
         var renames = KeepVolumes(state, spec);

@@ -164,6 +164,10 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind CipherText = Risk(
         "cipher-text", RiskKind.CipherText, "A value is text that SOPS has encrypted.");
 
+    public static readonly FindingKind StaleImage = Risk(
+        "stale-image", RiskKind.StaleImage,
+        "A registry does not answer, so a service gets the image that its tag had before.");
+
     public static readonly FindingKind MissingVolume = Risk(
         "missing-volume", RiskKind.OtherData, "No node has an external volume, so it would begin empty.");
 

@@ -83,6 +83,6 @@ public sealed class ImagePlatformTests : IDisposable
         var warnings = await _resolver.ResolveAsync(stack, _cluster.State, TestContext.Current.CancellationToken);
         var findings = ChangeFindings.Of(
             _cluster.State, new Change { Operations = { Specs.Put(stack) } }, ChangeFacts.None);
-        return (stack.Services[0], [.. warnings, .. findings.Select(finding => finding.Describe())]);
+        return (stack.Services[0], [.. warnings.Concat(findings).Select(finding => finding.Describe())]);
     }
 }

@@ -141,7 +141,7 @@ public sealed class ImagesOfNodesTests : IDisposable
         var images = new Orchestrator.Control.Images.ImageResolver(_registry) { Nodes = () => _nodes };
         var warnings = await images.ResolveAsync(
             stack, _cluster.State, TestContext.Current.CancellationToken, hints: hints);
-        return (stack.Services[0], warnings);
+        return (stack.Services[0], [.. warnings.Select(finding => finding.Problem)]);
     }
 
     [Theory]

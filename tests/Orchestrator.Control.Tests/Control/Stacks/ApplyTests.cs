@@ -69,11 +69,12 @@ public sealed class ApplyTests
         }
 
         spec.Services[0].Replicas = 3;
-        var kept = await api.ApplyStackAsync(new() { Spec = spec }, cancellationToken: ServerGroup.Deadline);
+        var kept = await api.ApplyStackAsync(
+            new() { Spec = spec, Accept = { "stale-image" } }, cancellationToken: ServerGroup.Deadline);
         spec.Services[0].Container.Image += "1";
         var refusal = await Assert.ThrowsAsync<RpcException>(async () => await api.ApplyStackAsync(new() { Spec = spec }, cancellationToken: ServerGroup.Deadline));
 
-        Assert.Contains("web", Assert.Single(kept.Warnings), StringComparison.Ordinal);
+        Assert.Equal(3, kept.Resolved.Services[0].Replicas);
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
     }
 
@@ -83,7 +84,7 @@ public sealed class ApplyTests
     [InlineData(403)]
     // A proxy in front of a stopped registry returns this status without the registry's error document.
     [InlineData(404)]
-    public async Task A_registry_that_refuses_to_answer_does_not_block_a_known_image(int status)
+    public async Task A_registry_that_refuses_to_answer_stops_an_apply_until_the_known_image_is_accepted(int status)
     {
         await using var registry = await FakeRegistry.StartAsync();
         await using var group = await ServerGroup.StartAsync(1);
@@ -93,10 +94,13 @@ public sealed class ApplyTests
         registry.Refusal = status;
 
         var plan = await api.PlanStackAsync(new() { Spec = spec }, cancellationToken: ServerGroup.Deadline);
-        var kept = await api.ApplyStackAsync(new() { Spec = spec }, cancellationToken: ServerGroup.Deadline);
+        var stopped = await Assert.ThrowsAsync<RpcException>(
+            () => api.ApplyStackAsync(new() { Spec = spec }, cancellationToken: ServerGroup.Deadline).ResponseAsync);
+        await api.ApplyStackAsync(
+            new() { Spec = spec, Accept = { "stale-image" } }, cancellationToken: ServerGroup.Deadline);
 
         Assert.Contains($"stays at {registry.Digest}", Assert.Single(plan.Warnings), StringComparison.Ordinal);
-        Assert.Contains($"{status}", Assert.Single(kept.Warnings), StringComparison.Ordinal);
+        Assert.Contains($"{status}", stopped.Status.Detail, StringComparison.Ordinal);
         Assert.Equal(registry.Digest, group.Servers[0].Store.State.Services["shop/web"].Spec.Container.ImageDigest);
     }
 
@@ -116,7 +120,7 @@ public sealed class ApplyTests
         var warnings = await images.ResolveAsync(spec, group.Servers[0].Store.State, stop.Token);
 
         await stop.CancelAsync();
-        Assert.Contains("did not answer within", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Contains("did not answer within", Assert.Single(warnings).Problem, StringComparison.Ordinal);
         Assert.Equal(registry.Digest, spec.Services[0].Container.ImageDigest);
     }
 
