@@ -77,7 +77,7 @@ internal sealed class RunRollback(SourceParts parts, GitSource source, GitRun ru
         var limit = source.Settings.TimeoutMs > 0
             ? TimeSpan.FromMilliseconds(source.Settings.TimeoutMs) : StackJudge.UsualLimit;
         var change = new AppliedChange(revision) { Judged = services };
-        var judge = new StackJudge(run.Stack, change, limit, StackJudge.UsualSettle) { OutlastsLimit = true };
+        var judge = new StackJudge(run.Stack, change, limit, StackJudge.UsualSettle);
         var began = parts.Time.GetTimestamp();
         while (true)
         {

@@ -58,11 +58,7 @@ internal static class ServerProgress
             return service.IsOnTrial() && !(waiting.IsLong && AwaitsOnlyStops(service, replicas))
                 ? WhileWatched(service, found, newest, waiting) : found with { Detail = WarnOfPorts(newest) };
         if (missing.Count > 0 && missing.TrueForAll(each => each.FailuresInRow == 0 && PortReports.IsWaiting(each)))
-            return Lacking(found, missing, service.Spec, waiting) with
-            {
-                Outcome = Outcome.Working,
-                AwaitsGuess = good + missing.Count >= status.Asked && HasOnlyDefaults(service),
-            };
+            return Lacking(found, missing, service.Spec, waiting) with { Outcome = Outcome.Working };
         var failsOver = missing.Exists(next => AwaitsFailover(next, service.Spec, replicas));
         return missing.Count == 0 && status.Misplaced + status.Unreachable > 0
             ? found with { Outcome = Outcome.Waiting, Detail = status.Misplaced > 0 ? Misplaced : Unreachable }
@@ -151,7 +147,7 @@ internal static class ServerProgress
         var restarted = newest.Where(replica => replica.FailuresInRow > 0).MaxBy(replica => replica.FailuresInRow);
         var watched = $"version {service.Version} is still being watched";
         if (restarted is null)
-            return found with { Outcome = Outcome.Working, Detail = watched, AwaitsGuess = HasOnlyDefaults(service) };
+            return found with { Outcome = Outcome.Working, Detail = watched };
         var outcome = service.IsPausedByFailure() ? Outcome.Waiting : Outcome.Working;
         return found with
         {
@@ -160,9 +156,6 @@ internal static class ServerProgress
             Culprit = restarted,
         };
     }
-
-    private static bool HasOnlyDefaults(Service service) =>
-        service.PolicyOfRollout().MonitorMs == 0 && !service.HasNoTraffic();
 
     private static Replica? LastFailed(Service service, IEnumerable<Replica> replicas) => replicas
         .Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision && JobProgress.IsFailed(r))

@@ -30,10 +30,6 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     /// <summary>True if the counts keep the words of an update, even while no old replica serves.</summary>
     public bool IsUpdate { get; init; }
 
-    /// <summary>True if all replicas run the new version, and only a check that nobody has written still goes on.
-    /// </summary>
-    public bool AwaitsGuess { get; init; }
-
     /// <summary>True if its volumes must move to another node first.</summary>
     public bool AwaitsData { get; init; }
 

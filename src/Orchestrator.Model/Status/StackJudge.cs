@@ -16,11 +16,6 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
     private TimeSpan _began;
     private TimeSpan? _upSince;
     private int _jobsDone;
-    private bool _hasAwaitedGuess;
-
-    /// <summary>True if the caller goes on waiting after the time limit, so that it needs the result of the watch.
-    /// </summary>
-    public bool OutlastsLimit { get; init; }
 
     /// <param name="next">The state of the stack, or null if no new one has arrived.</param>
     /// <param name="now">The time since the wait began.</param>
@@ -34,11 +29,8 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         var notes = _failures.Follow(_latest);
         var services = ServiceProgress.Of(_latest, new WaitSoFar(now - _began, _failures.Counts), change);
         BeginAgainAfterJobs(services, now);
-        var verdict = Judge(services, now);
-        if (verdict.State == VerdictState.Failed)
-            return Advise(verdict with { Services = services, Notes = notes }, _latest);
-        var isUp = verdict.State == VerdictState.Up || verdict.IsPlanned;
-        return verdict with { Services = isUp ? [.. services.Select(EndGuess)] : services, Notes = notes };
+        var verdict = Judge(services, now) with { Services = services, Notes = notes };
+        return verdict.State == VerdictState.Failed ? Advise(verdict, _latest) : verdict;
     }
 
     // The message of a rollback has this advice, too, but a wait can also fail without a rollback.
@@ -55,14 +47,6 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         };
     }
 
-    private static ServiceProgress EndGuess(ServiceProgress service) => !service.AwaitsGuess ? service : service with
-    {
-        Outcome = Outcome.Up,
-        Good = service.Asked,
-        Detail = "",
-        Warning = $"service {service.Name} runs, but the time limit has ended the wait for it: {service.Detail}",
-    };
-
     /// <summary>Returns the verdict on a stack in which the cluster has no work left.</summary>
     public static Verdict Conclude(string stack, IEnumerable<ServiceProgress> services)
     {
@@ -75,11 +59,7 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
     {
         var missing = services.Where(s => s.Outcome != Outcome.Up && !s.WaitsForPerson).ToList();
         _upSince = missing.Count > 0 ? null : _upSince ?? now;
-        _hasAwaitedGuess |= missing.Exists(s => s.AwaitsGuess);
         if (services.Count == 0 || now - _upSince >= settle)
-            return Conclude(stack, services);
-        // The default watch and the wait for ports are guesses, so they must not cost a script its success.
-        if (_hasAwaitedGuess && missing.TrueForAll(s => s.AwaitsGuess) && now - _began >= limit && !OutlastsLimit)
             return Conclude(stack, services);
         if (missing.Find(s => s.Outcome == Outcome.Replaced) is { } replaced)
             return Failed($"stack {stack} does not run what was applied", [replaced]);

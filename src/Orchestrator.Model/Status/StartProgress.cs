@@ -1,7 +1,7 @@
 namespace Orchestrator.Model.Status;
 
 /// <summary>Lets a service count as up once its replicas have started, even if they are unhealthy or have ended.
-/// </summary>
+/// The update of a good version counts only when it is complete, because the cluster may still roll it back.</summary>
 internal sealed class StartProgress(WatchStackResponse stack, AppliedChange change)
 {
     public List<ServiceProgress> Relax(List<ServiceProgress> found)
@@ -21,7 +21,6 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
         Outcome = Outcome.Up,
         Good = service.Asked,
         OnlyStarted = true,
-        AwaitsGuess = false,
         Warning = service.Outcome == Outcome.Failed || service.Culprit?.FailuresInRow > 0
             ? $"service {service.Name} has started, but does not stay up: {service.Detail}" : service.Warning,
     };
@@ -34,6 +33,6 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
             .Where(replica => replica.Observed?.StartedMs > 0 && replica.Desired == DesiredState.DesiredRunning)
             .Select(replica => replica.Slot).Distinct();
         return slots.Count() >= status.Asked && status.Misplaced == 0 && change.LeftVersion(service) is null
-            && !service.HasNoTraffic();
+            && !service.HasNoTraffic() && !(service.IsUnderWay() && service.LastGood() is not null);
     }
 }

@@ -44,6 +44,17 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_wait_for_starts_sees_the_rollback_of_an_update()
+    {
+        _cluster.Apply(Specs.Service("web"));
+        var policy = new RolloutPolicy { MonitorMs = 30_000, FailureAction = FailureAction.Rollback };
+        Put(Specs.Service("web", image: "two"), policy);
+        var change = new AppliedChange(_cluster.State.Revision) { AwaitsOnlyStarts = true };
+
+        Assert.Contains("rolled back", _cluster.AwaitVerdict(CrashAfterFourSeconds, change).Causes.Single().Detail);
+    }
+
+    [Fact]
     public void A_later_apply_waits_until_a_paused_rollout_has_recovered()
     {
         var policy = new RolloutPolicy { MonitorMs = 30_000 };

@@ -91,18 +91,18 @@ public sealed class WatchTests
         Assert.Equal((VerdictState.Failed, 1), (verdict.State, Web.Version));
     }
 
-    [Theory, InlineData(0, VerdictState.Up, 1), InlineData(10_000, VerdictState.StillWorking, 0)]
-    public void Only_a_written_monitor_outweighs_the_time_limit(long monitorMs, VerdictState state, int warnings)
+    [Theory, InlineData(0), InlineData(10_000)]
+    public void A_time_limit_within_the_watch_is_no_success(long monitorMs)
     {
         Update(new ServiceSpec { Update = new RolloutPolicy { MonitorMs = monitorMs } });
 
         var verdict = _cluster.AwaitVerdict(limit: TimeSpan.FromSeconds(3));
 
-        Assert.Equal((state, warnings), (verdict.State, verdict.Warnings.Count()));
+        Assert.Equal(VerdictState.StillWorking, verdict.State);
     }
 
     [Fact]
-    public void The_wait_for_a_port_fails_no_apply()
+    public void A_time_limit_within_the_wait_for_a_port_is_no_success()
     {
         Update(new ServiceSpec());
         _cluster.Settle();
@@ -115,8 +115,8 @@ public sealed class WatchTests
 
         var verdict = _cluster.AwaitVerdict(limit: TimeSpan.FromSeconds(30));
 
-        Assert.Equal(VerdictState.Up, verdict.State);
-        Assert.Contains("does not listen on port 9229", Assert.Single(verdict.Warnings));
+        Assert.Equal(VerdictState.StillWorking, verdict.State);
+        Assert.Contains("does not listen on port 9229", Assert.Single(verdict.Causes).Detail);
     }
 
     private void Update(ServiceSpec settings)
