@@ -25,16 +25,8 @@ public static class AwaitedPorts
             from entry in own.Zip(theirs)
             where open.Contains(entry.Second)
             select entry.First;
-        return [.. awaited.Except(FindQuiet(state, replica)).Order().Take(PortReports.MaxPorts)];
+        return [.. awaited.Distinct().Order().Take(PortReports.MaxPorts)];
     }
-
-    // One replica of a version has waited the whole time for these ports, so the others need not.
-    private static IEnumerable<int> FindQuiet(ClusterState state, Replica replica) =>
-        from other in state.ReplicasOf(replica.ServiceId).All.Take(MaxWitnesses)
-        where other.SpecRevision == replica.SpecRevision && other.IsServing()
-        where PortReports.DelayMs(other.Observed) >= PortReports.WaitMs
-        from port in other.Observed.MissingPorts
-        select port;
 
     // The clients of a waking service wait by themselves. The node's kernel does not see the sockets of a sandbox.
     private static bool CanWait(Service service, Replica replica) => replica.State() < ReplicaState.Running

@@ -18,7 +18,7 @@ internal static class PlannedGaps
         if (stopped is null)
             return 0;
         var graceMs = stopped.Spec.Container.StopGracePeriodMs;
-        return PortReports.WaitMs + Math.Min(graceMs > 0 ? graceMs : UsualStopMs, MaxStopMs);
+        return PortReports.StartMs + Math.Min(graceMs > 0 ? graceMs : UsualStopMs, MaxStopMs);
     }
 
     /// <summary>Returns the spec revision whose failure ends no wait, because the version before it follows.</summary>

@@ -3,8 +3,8 @@ namespace Orchestrator.Model.Endpoints;
 /// <summary>Decides what a node reports about the ports of a replica, and when it looks at them.</summary>
 public static class PortReports
 {
-    /// <summary>A replica that has not listened for this time gets traffic anyway.</summary>
-    public const long WaitMs = 60_000;
+    /// <summary>The time in which a program usually opens its ports.</summary>
+    public const long StartMs = 60_000;
 
     /// <summary>A replica that listens on one port waits only this long for the others, which may be switched off.
     /// </summary>
@@ -37,16 +37,16 @@ public static class PortReports
         next.MissingPorts.Clear();
         next.MissingPorts.Add(open is null ? [] : known.MissingPorts.Except(open));
         next.Message = next.MissingPorts.Count == 0 ? "" : Describe(next.MissingPorts);
-        if (known.NotReady && (next.MissingPorts.Count == 0 || ageMs >= WaitMs || listeningMs >= GraceMs))
+        if (known.NotReady && (next.MissingPorts.Count == 0 || listeningMs >= GraceMs))
             (next.NotReady, next.ReadinessMs) = (false, Math.Max(known.ReadinessMs + 1, nowMs));
         return next;
     }
 
     /// <summary>Returns whether a program listens on one of its entries. With routes only their ports count, because a
     /// port for metrics often opens long before the site.</summary>
-    public static bool HasBegun(ServiceSpec spec, IReadOnlyCollection<int> open)
+    public static bool HasBegun(ServiceSpec spec, IReadOnlyCollection<int> awaited, IReadOnlyCollection<int> open)
     {
-        var routed = spec.Http.Select(route => route.Port).Where(port => port > 0).ToList();
+        var routed = spec.Http.Select(route => route.Port).Intersect(awaited).ToList();
         return (routed.Count > 0 ? routed : EntryPorts.TcpOf(spec)).Exists(open.Contains);
     }
 
@@ -54,20 +54,26 @@ public static class PortReports
     public static bool IsWaiting(Replica replica) =>
         replica.Observed is { State: ReplicaState.Running, NotReady: true, MissingPorts.Count: > 0 };
 
+    /// <summary>Returns a port on which a waiting replica listens in place of those that its predecessors had. A port
+    /// that these had too, as for metrics, says nothing about a program that still starts.</summary>
+    public static int? FindStrayPort(Replica waiting, IEnumerable<Replica> earlier) =>
+        IsWaiting(waiting) && earlier.SelectMany(old => old.Observed?.OpenPorts ?? []).ToList() is [_, ..] known
+            ? waiting.Observed.OpenPorts.Except(known).Except(EntryPorts.TcpOf(waiting.Spec)).Cast<int?>().Min() : null;
+
     /// <summary>Returns the time until the next look, or null if none is needed. The first minute counts for all ports,
     /// because a later edit may add an entry without a new replica.</summary>
     public static long? PauseMs(Observed known, IReadOnlyCollection<int> named, long ageMs)
     {
         var isLacking = known.MissingPorts.Count > 0
             || (known.OpenPorts.Count < MaxPorts && named.Except(known.OpenPorts).Any());
-        if (!isLacking && ageMs >= WaitMs)
+        if (!isLacking && ageMs >= StartMs)
             return null;
         return Math.Clamp(ageMs / (isLacking ? PartWhileLacking : PartOtherwise), MinPauseMs, MaxPauseMs);
     }
 
     /// <summary>Returns the time from the start of a replica without a health check to its first traffic.</summary>
     public static long DelayMs(Observed observed) => observed.Health != Health.None ? 0
-        : Math.Clamp(observed.ReadinessMs - observed.StartedMs, 0, WaitMs);
+        : Math.Clamp(observed.ReadinessMs - observed.StartedMs, 0, StartMs);
 
     public static string Describe(IEnumerable<int> missing) => $"it does not listen on port {missing.First()}";
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model.Checks;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -22,7 +23,7 @@ internal sealed class RolloutProgress
     private readonly HashSet<SlotView> _troubled;
     private readonly int _slots;
     private readonly AskedSlots _asked;
-    private readonly string? _failingJob, _block;
+    private readonly string? _failingJob, _block, _stray;
     private int _canariesLeft;
 
     /// <param name="round">The reconciliation that collects the operations.</param>
@@ -43,6 +44,7 @@ internal sealed class RolloutProgress
         _canariesLeft = IsCanary ? _policy.Canary - views.Count(HasBegun) : int.MaxValue;
         AwaitsJob = IsJudged && !service.IsRollback() && StartCondition.AwaitsJob(round.State, service);
         _failingJob = AwaitsJob ? StartCondition.FindFailingJob(round.State, service) : null;
+        _stray = IsJudged ? views.Select(DescribeStrayPort).OfType<string>().FirstOrDefault() : null;
         IsLate = IsLateWith(views);
     }
 
@@ -250,7 +252,15 @@ internal sealed class RolloutProgress
     }
 
     private bool IsLateWith(List<SlotView> views) =>
-        IsJudged && _service.Rollout?.State != RolloutState.RolloutCanary && IsOverdue(views);
+        IsJudged && _service.Rollout?.State != RolloutState.RolloutCanary && (_stray is not null || IsOverdue(views));
+
+    // A program that has opened another port will not open the awaited one later, so the deadline need not pass.
+    private string? DescribeStrayPort(SlotView view) =>
+        _policy.ProgressDeadlineMs == 0 && view.Up.LastOrDefault(IsCurrent) is { } next
+        && PortReports.FindStrayPort(next, All(view).Where(replica => !IsCurrent(replica))) is { } port
+        && _round.IsPast(Math.Max(next.RunningMs, _service.Rollout.ResumedMs) + PortReports.StartMs)
+            ? $"{_service.Name}.{view.Number} listens on port {port}, but not on port {next.Observed.MissingPorts[0]}"
+            : null;
 
     // Returns whether a slot has waited longer than the deadline for the new version to serve. A slot that began to
     // wait only recently is not overdue, even if the last progress of the rollout was long ago.
@@ -326,7 +336,7 @@ internal sealed class RolloutProgress
     private string DescribeFailure(IReadOnlyCollection<SlotView> troubled)
     {
         if (troubled.Count == 0)
-            return $"no replica became ready within {Amount.Seconds(Deadline)}"
+            return _stray ?? $"no replica became ready within {Amount.Seconds(Deadline)}"
                 + ((_block ?? _failingJob) is { } cause ? $", because {cause}" : "");
         var (view, more) = (troubled.MinBy(v => v.Number)!, troubled.Count - 1);
         var ended = view.Ended.LastOrDefault(r => IsCurrent(r) && RestartRule.IsFailure(r, _service.Spec.Restart));

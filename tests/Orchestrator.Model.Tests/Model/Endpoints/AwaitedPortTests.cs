@@ -68,13 +68,13 @@ public sealed class AwaitedPortTests
     }
 
     [Fact]
-    public void A_replica_that_does_not_listen_is_ready_after_a_minute_and_says_so()
+    public void A_replica_that_does_not_listen_never_gets_ready()
     {
         var waiting = PortReports.Begin(new Observed(), [80]);
 
-        var late = PortReports.After(waiting, [80], [], PortReports.WaitMs, nowMs: 61_000);
+        var late = PortReports.After(waiting, [80], [8080], ageMs: 3_600_000, nowMs: 3_601_000);
 
-        Assert.Equal((false, 80), (late.NotReady, Assert.Single(late.MissingPorts)));
+        Assert.Equal((true, 80), (late.NotReady, Assert.Single(late.MissingPorts)));
     }
 
     [Theory, InlineData(PortReports.GraceMs - 1, true), InlineData(PortReports.GraceMs, false)]
@@ -87,7 +87,11 @@ public sealed class AwaitedPortTests
 
     [Theory, InlineData(80, true), InlineData(443, false), InlineData(9100, false)]
     public void A_program_with_a_route_has_begun_when_it_listens_for_the_route(int open, bool hasBegun) =>
-        Assert.Equal(hasBegun, PortReports.HasBegun(Web("one", 80), [open]));
+        Assert.Equal(hasBegun, PortReports.HasBegun(Web("one", 80), [80, 443], [open]));
+
+    [Fact]
+    public void A_route_that_has_never_served_does_not_hold_back_the_other_ports() =>
+        Assert.True(PortReports.HasBegun(Web("one", 80), [443], [443]));
 
     [Theory, InlineData(1, true), InlineData(2, false)]
     public void A_waiting_replica_gets_the_traffic_of_its_open_ports_if_no_other_serves(int replicas, bool isBackend)
@@ -102,17 +106,27 @@ public sealed class AwaitedPortTests
         Assert.DoesNotContain(PortBackends.Of(backends, 443, canWait: true), each => each.ReplicaId == waiting.Id);
     }
 
-    [Fact]
-    public void Only_one_replica_of_a_version_waits_a_minute_in_vain()
+    [Theory]
+    [InlineData(8080, 70_000, "web.1 listens on port 8080, but not on port 80")]
+    [InlineData(9100, 70_000, "")]
+    [InlineData(9100, 610_000, "no replica became ready")]
+    public void A_version_that_opens_none_of_the_ports_is_rolled_back(int port, long afterMs, string reason)
     {
-        _cluster.Apply(Web("one", 80).With(web => web.Replicas = 2));
-        var (first, second) = (_cluster.Live("web")[0], _cluster.Live("web")[1]);
-        _cluster.Listen(first, 80, 443);
+        _cluster.Apply(Web("one", 80));
+        _cluster.Listen(_cluster.Live("web")[0], 80, 9100);
+        var deaf = Web("two", 80).With(web => web.Update.FailureAction = FailureAction.Rollback);
+        _cluster.Do(Specs.Put(Specs.Stack("shop", deaf)));
+        while (_cluster.Live("web").Count(replica => replica.IsServing()) < 2)
+            _cluster.Step();
+        var next = _cluster.Live("web").MaxBy(replica => replica.CreatedRevision)!;
+        Report(next, PortReports.After(PortReports.Begin(next.Observed, [80]), [80], [port], 1, 1));
 
-        var late = second.Observed.StartedMs + PortReports.WaitMs;
-        Report(second, new Observed(second.Observed) { MissingPorts = { 443 }, ReadinessMs = late });
+        _cluster.Sleep(afterMs);
+        _cluster.Reconcile();
 
-        Assert.Equal([80], AwaitedBy(Specs.Scale("shop/web", 3)));
+        var web = _cluster.State.Services["shop/web"];
+        Assert.Equal(reason.Length > 0 ? "one" : "two", web.Spec.Container.Image);
+        Assert.Contains(reason, web.History[^1].Message, StringComparison.Ordinal);
     }
 
     [Fact]
