@@ -75,7 +75,7 @@ internal static class ApplyCommand
     /// <summary>Prints what an apply has changed, and returns the change to wait for.</summary>
     public static AppliedChange Print(Session session, string stack, ApplyStackResponse answer)
     {
-        var change = new AppliedChange(answer.Revision, answer.Resolved);
+        var change = AppliedChange.Of(answer);
         // The spec contains the values of environment variables, and JSON output often ends up in logs.
         (answer.Resolved, answer.Files) = (null, null);
         session.Warn(answer.Warnings);

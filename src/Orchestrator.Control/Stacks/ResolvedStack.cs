@@ -84,7 +84,6 @@ internal sealed record ResolvedStack(
             Home = StackHomes.After(State, Spec, project.Home), Gaps = MarkGaps(ValueGap.All(Spec, unset, empty)),
         };
         record.Origins.Add(project.Origins.Where(IsShort).Take(UnsetMost).ToDictionary());
-        record.Inactive.Add(project.Inactive.Where(name => name.Length <= NameLengthMost).Take(UnsetMost));
         AddSource(record, project);
         var isRecorded = !IsEdit || TextVersion.Length > 0;
         var facts = Facts with

@@ -197,6 +197,7 @@ internal sealed class StackCalls(
         return new()
         {
             Revision = passed.Revision, Actions = { actions }, Warnings = { passed.Warnings }, Files = stack.Files,
+            Kept = { stack.Scope?.Kept.Keys ?? [] },
             Resolved = StackDemands.Raise(
                 store.State, UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts)),
             Preview = store.State.Stacks.GetValueOrDefault(stack.Spec.Name) is { Preview: not null } preview
@@ -211,11 +212,13 @@ internal sealed class StackCalls(
     private async Task<ScopedApply?> ReadScopeAsync(
         StackSpec? spec, ApplyScope? scope, ProjectFacts? project, CancellationToken cancellation)
     {
-        if (spec is null || scope is null)
+        IReadOnlyList<string> inactive = project?.Inactive ?? [];
+        if (spec is null || (scope is null && inactive.Count == 0))
             return null;
         await store.ReadBarrierAsync(cancellation);
-        var scoped = new ScopedApply(store.State, spec, scope, project?.Inactive ?? []);
-        return scoped.FindError() is { } error ? throw Refusals.Invalid(error) : scoped;
+        var scoped = scope is null ? ScopedApply.BesideProfiles(store.State, spec, inactive)
+            : new ScopedApply(store.State, spec, scope, inactive);
+        return scoped?.FindError() is { } error ? throw Refusals.Invalid(error) : scoped;
     }
 
     private async Task<ResolvedStack> ResolveAsync(

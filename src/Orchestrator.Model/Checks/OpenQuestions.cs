@@ -31,7 +31,7 @@ public static class OpenQuestions
         from question in stack.Questions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
         let shown = OfSharedPath(state, service, question)
-            ?? OfRollback(service, question, nowMs) ?? OfProject(stack, service, question, nowMs)
+            ?? OfRollback(service, question, nowMs) ?? OfProject(stack, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
             ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
@@ -81,7 +81,7 @@ public static class OpenQuestions
     }
 
     // No later command says that the removal was meant, so the question ends after a while.
-    private static Finding? OfProject(Stack stack, Service? service, OpenQuestion question, long nowMs)
+    private static Finding? OfProject(Stack stack, OpenQuestion question, long nowMs)
     {
         var id = ServiceIds.Of(stack.Name, question.Service);
         if (question.Kind == FindingKind.OtherDirectory.Name && nowMs - question.AtMs < DayMs)
@@ -90,14 +90,7 @@ public static class OpenQuestions
                 Problem = $"an apply from another directory has removed or replaced {id}",
                 Remedy = $"if that was another project, run orc rollback {stack.Name}/, and give it a name",
             };
-        if (question.Kind != FindingKind.InactiveProfile.Name || service is { Removing: false }
-            || stack.Project?.Inactive.Contains(question.Service) != true || nowMs - question.AtMs >= WeekMs)
-            return null;
-        return new Finding
-        {
-            Problem = $"an apply has removed {id}, because none of its profiles was active",
-            Remedy = "apply the stack with --profile if the service must run",
-        };
+        return null;
     }
 
     // The cluster cannot tell whether a rollback has damaged data. So it shows the question for one day, or until the

@@ -24,7 +24,7 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
         var moved = new MovedDatabaseChecks(stack, facts).Find();
         if (Known is null)
             return OfRename().Concat(OfSecondCopy()).Take(1).Concat(moved);
-        return stack.Put.Project is null ? moved : [.. OfOtherProject(), .. OfProfiles(), .. moved];
+        return stack.Put.Project is null ? moved : [.. OfOtherProject(), .. moved];
     }
 
     private IEnumerable<ChangeFinding> OfOtherProject()
@@ -55,15 +55,6 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
             spec => known.TryGetValue(spec.Name, out var old) && ServiceChange.HaveOneProgram(old, spec));
         return kept * 2 > Math.Min(known.Count, stack.Staying.Count);
     }
-
-    // People put jobs into a profile in order to run them only now and then.
-    private IEnumerable<ChangeFinding> OfProfiles() =>
-        from service in Removed
-        where Sent.Inactive.Contains(service.Name) && service is { Stopped: false, Spec.Job: null }
-        select stack.Create(
-            FindingKind.InactiveProfile, service.Name, "",
-            $"the apply would remove service {service.Name}, because none of its profiles is active",
-            "name its profile with --profile, or with COMPOSE_PROFILES in .env").Identify("profile");
 
     // A name from a flag or a variable means a second copy.
     private IEnumerable<ChangeFinding> OfRename() =>

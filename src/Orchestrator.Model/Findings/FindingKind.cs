@@ -65,7 +65,7 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "new-name", "A project runs under another name already, so its new stack begins with empty volumes.");
 
     public static readonly FindingKind Orphans = Note(
-        "orphans", "An apply of some services, or `orc compose up`, keeps services that the file lacks.");
+        "orphans", "An apply keeps the services of inactive profiles, or `orc compose up` those that the file lacks.");
 
     public static readonly FindingKind MovedLabel = Note(
         "moved-label", "After `orc migrate`, a placeholder for one of Docker's stack labels is empty.");
@@ -96,9 +96,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "untied-data", RiskKind.OtherData,
         "`x-orc-shared` or `x-orc-ephemeral` lets a service start away from its files, or its removal leads back to "
         + "older ones.");
-
-    public static readonly FindingKind InactiveProfile = Question(
-        "inactive-profile", RiskKind.OtherProject, "An apply removes a service only because its profile is not named.");
 
     public static readonly FindingKind OtherDirectory = Question(
         "other-directory", RiskKind.OtherProject,

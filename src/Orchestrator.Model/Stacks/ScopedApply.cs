@@ -102,8 +102,17 @@ public sealed class ScopedApply(ClusterState state, StackSpec file, ApplyScope s
 
     public IEnumerable<string> DescribeOrphans() =>
         from name in Kept.Keys
-        where IsOrphan(name)
-        select $"service {name} is not in the file, and stays; `orc compose up -d --remove-orphans` removes it";
+        where IsOrphan(name) || scope.Services.Count == 0
+        select IsOrphan(name)
+            ? $"service {name} is not in the file, and stays; `orc compose up -d --remove-orphans` removes it"
+            : $"service {name} stays as it is, because its profile is not active; `orc compose down {name}` removes it";
+
+    /// <summary>Returns the scope in which an apply of the whole file leaves the services of its other profiles alone,
+    /// or null if the stack has none of them.</summary>
+    public static ScopedApply? BesideProfiles(ClusterState state, StackSpec file, IReadOnlyList<string> inactive) =>
+        !PreviewNames.IsPreview(file.Name)
+        && inactive.Any(name => state.Services.GetValueOrDefault(ServiceIds.Of(file.Name, name)) is { Removing: false })
+            ? new ScopedApply(state, file, new ApplyScope { RemovesOrphans = true }, inactive) : null;
 
     private bool IsChosen(string name) => Chosen.Exists(service => service.Name == name);
 

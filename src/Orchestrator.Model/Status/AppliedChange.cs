@@ -22,6 +22,12 @@ public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
     /// <summary>The services that must complete, although no deployed service waits for that.</summary>
     public IReadOnlyCollection<string> Completing { get; init; } = [];
 
+    /// <summary>An apply does not answer for the services that it has left alone.</summary>
+    public static AppliedChange Of(ApplyStackResponse answer) => new AppliedChange(answer.Revision, answer.Resolved)
+    {
+        Judged = answer.Kept.Count == 0 ? null : [.. answer.Resolved.Services.Select(s => s.Name).Except(answer.Kept)],
+    };
+
     public ServiceSpec? SpecOf(string service) => Spec?.Services.FirstOrDefault(s => s.Name == service);
 
     /// <summary>Returns the version that this change gave the service, if the service has another version by now, for

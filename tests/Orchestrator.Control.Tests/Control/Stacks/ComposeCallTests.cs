@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Status;
 using Orchestrator.Testing;
 using Orchestrator.Tests.Control.Users;
 using Xunit;
@@ -62,6 +63,22 @@ public sealed class ComposeCallTests : IAsyncLifetime
         Assert.Contains(kept.Warnings, warning => warning.StartsWith("service web is not in the file"));
         Assert.False(Web.Removing);
         Assert.Contains("web", (await ApplyAsync(new ApplyStackRequest { Spec = smaller, Scope = scope })).Changed());
+    }
+
+    [Fact]
+    public async Task A_plain_apply_leaves_the_service_of_a_forgotten_profile_alone()
+    {
+        await UpAsync(File());
+        var (web, smaller) = (Web, File("blue"));
+        smaller.Services.RemoveAt(1);
+
+        var inProfile = new ProjectFacts { Inactive = { "web" } };
+        var done = await ApplyAsync(new ApplyStackRequest { Spec = smaller, Project = inProfile });
+
+        Assert.Equal((false, web.SpecRevision, "blue"), (Web.Removing, Web.SpecRevision, ColorOf(Db)));
+        Assert.Contains(done.Warnings, warning => warning.StartsWith("service web stays as it is"));
+        Assert.Equal(["db"], AppliedChange.Of(done).Judged);
+        Assert.Contains("web", (await ApplyAsync(new ApplyStackRequest { Spec = smaller })).Changed());
     }
 
     [Fact]

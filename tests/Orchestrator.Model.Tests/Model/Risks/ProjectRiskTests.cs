@@ -53,19 +53,6 @@ public sealed class ProjectRiskTests
         Assert.Equal("", KindsOf(Put("/wiki", "wiki:php")));
     }
 
-    [Fact]
-    public void A_service_of_a_forgotten_profile_is_a_question_until_it_returns()
-    {
-        _cluster.Do(Put("/shop", Both));
-        var without = Put("/shop", "db:postgres");
-        without.PutStack.Project.Inactive.Add("web");
-
-        Assert.Equal("inactive-profile", Assert.Single(_cluster.DoAsScript(without)).Kind.Name);
-        Assert.Contains("docker/web", Assert.Single(_cluster.Questions).Problem);
-        _cluster.Do(Put("/shop", Both));
-        Assert.Empty(_cluster.Questions);
-    }
-
     [Theory, InlineData("/shop", "new-name"), InlineData("/other", "")]
     public void A_known_project_under_a_new_name_hears_of_the_rename(string directory, string kind)
     {
