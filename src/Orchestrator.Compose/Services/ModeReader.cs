@@ -152,7 +152,8 @@ internal static class ModeReader
         var reason = mode == "host" ? "the container's own ports are open on all addresses of the node"
             : mode == "none" ? "the container has no network" : "publish them at the service that it names";
         var isKept = service.Spec.Ports.All(port => port.Published == 0
-            || (mode == "host" && port.Published == port.Target && port.HostIp is "" or "0.0.0.0" or "::"));
+            || (mode == "host" && port.Published == port.Target
+                && Ports.AddressOf(port).Length + port.Allow.Count == 0));
         if (isKept)
             field.Warn($"`ports` has no effect with network mode {mode}: {reason}");
         else

@@ -47,6 +47,17 @@ public sealed class PortClientTests
     public void A_limit_that_cannot_work_is_refused(string ports, string option, string reason) =>
         Assert.Contains(reason, $"{Assert.Single(Load(ports, option).Errors)}", StringComparison.Ordinal);
 
+    [Fact]
+    public void A_list_is_refused_on_the_network_of_the_node()
+    {
+        var files = ComposeFiles.Of(("compose.yaml", """
+            services:
+              web: { image: web, network_mode: host, ports: [{ target: 80, published: 80, x-orc-allow: 10.0.0.1 }] }
+            """));
+
+        Assert.Contains("cannot work", $"{Assert.Single(files.Load().Errors)}", StringComparison.Ordinal);
+    }
+
     private static ComposeResult Load(string ports, string option = "0.0.0.0") => ComposeFiles.Of(("compose.yaml", $$"""
         services: { web: { image: web, ports: [{{ports}}] } }
         networks: { default: {{Option.Replace("ADDRESS", option, StringComparison.Ordinal)}} }
