@@ -38,7 +38,7 @@ internal static class OpenPathChecks
         where wider is not null
         select new OpenPath(each.Stack, each.Spec, each.Route, wider);
 
-    private static bool Restricts(HttpRoute route) =>
+    public static bool Restricts(HttpRoute route) =>
         RouteGuards.KeysOf(route).Any(key => key != "allow" || !route.Options.Allow.Contains("0.0.0.0/0"));
 
     // Another host or a second copy of a project opens nothing that its author has not accepted.

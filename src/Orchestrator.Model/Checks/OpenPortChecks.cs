@@ -20,7 +20,7 @@ internal static class OpenPortChecks
             $"remove the port, publish it at 127.0.0.1, or give it `{PortGuards.Key}`").Identify("");
 
     private static IEnumerable<(PortSpec Port, HttpRoute Route)> Find(ServiceSpec? spec) =>
-        from routes in (spec?.Http ?? []).Where(route => RouteGuards.KeysOf(route).Any()).GroupBy(route => route.Port)
+        from routes in (spec?.Http ?? []).Where(OpenPathChecks.Restricts).GroupBy(route => route.Port)
         from port in spec!.Ports
         where port.Protocol == Protocol.Tcp && port.Target == routes.Key && PortGuards.IsOpen(port)
         select (port, routes.First());
