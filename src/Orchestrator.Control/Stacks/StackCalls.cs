@@ -212,7 +212,7 @@ internal sealed class StackCalls(
     private async Task<ScopedApply?> ReadScopeAsync(
         StackSpec? spec, ApplyScope? scope, ProjectFacts? project, CancellationToken cancellation)
     {
-        IReadOnlyList<string> inactive = project?.Inactive ?? [];
+        var inactive = project?.Inactive ?? [];
         if (spec is null || (scope is null && inactive.Count == 0))
             return null;
         await store.ReadBarrierAsync(cancellation);
