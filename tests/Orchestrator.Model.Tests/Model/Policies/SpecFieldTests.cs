@@ -24,7 +24,7 @@ public sealed class SpecFieldTests
         Hook: command user working_dir environment
         Resources: nano_cpus memory_bytes pids memory_swap_bytes memory_reservation_bytes cpuset_cpus cpuset_mems
         MountSpec: target tmpfs_size_bytes tmpfs_mode create_host_path ephemeral no_copy shared tmpfs_options files
-        PortSpec: target protocol_value mode host_ip name published_last
+        PortSpec: target protocol_value mode host_ip name published_last allow
         NetworkAttachment: gateway_priority interface_name address
         NetworkSpec: labels internal external attachable encrypted ipv6
         VolumeSpec: name labels external_name ephemeral id standby no_backup

@@ -63,7 +63,7 @@ public sealed class PreviewFieldTests
         kept VolumeSpec: name no_backup
         replaced VolumeSpec: external_name driver_options ephemeral id standby
         renamed VolumeSpec: labels
-        kept PortSpec: target protocol_value host_ip name
+        kept PortSpec: target protocol_value host_ip name allow
         limited PortSpec: published_tcp_udp published_sctp published_last mode
         kept NetworkAttachment: network gateway_priority interface_name
         rewritten NetworkAttachment: aliases
