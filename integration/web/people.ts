@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import { act, asOwner, awaitRefusal, cardOf, checkAbsent, fill, finish, rowOf, send } from "./dialogs";
-import { computeCode } from "./lab";
+import { computeCode, lab, orc } from "./lab";
 import { apply, awaitText, follow, inspect, press } from "./pages";
 
 const [url = "", stack = "", image] = process.argv.slice(2);
@@ -104,6 +104,24 @@ async function manageToken(page: Page): Promise<void> {
   await row.waitFor({ state: "detached" });
 }
 
+async function adopt(page: Page): Promise<void> {
+  const maker = await orc("token", "create", "maker", "--role", "owner");
+  const asMaker = ["env", "-u", "ORC_CONTEXT", `ORC_SERVERS=${new URL(url).hostname}`, `ORC_API_TOKEN=${maker}`];
+  for (const name of ["first", "second"])
+    await lab("run", "laptop", ...asMaker, process.env.ORC ?? "", "token", "create", name, "--role", "viewer");
+  await orc("token", "rm", "maker");
+  await page.goto(`${url}#/access`);
+  await page.reload();
+  const resting = cardOf(page, "Resting access");
+  const first = resting.getByRole("row").filter({ hasText: "first" });
+  await inspect(page, "resting", "Resting access");
+  await act(first, "Adopt", {}, "orc token adopt");
+  await first.waitFor({ state: "detached" });
+  await act(resting, "Adopt all", {}, "orc token adopt");
+  await resting.waitFor({ state: "detached" });
+  for (const name of ["first", "second"]) await orc("token", "rm", name);
+}
+
 async function limit(page: Page): Promise<void> {
   await page.goto(`${url}#/policies`);
   const row = rowOf(page, stack);
@@ -155,4 +173,4 @@ async function limitEgress(page: Page): Promise<void> {
 }
 
 await apply(stack, { services: { web: { image, command: ["sleep", "600"], stop_signal: "SIGKILL" } } });
-await asOwner(url, manageUser, limit, readTrail, limitEgress);
+await asOwner(url, manageUser, limit, readTrail, limitEgress, adopt);
