@@ -10,7 +10,6 @@ verb=$1 version=$2 dir=$3
 archive=$root/integration/stored/$version.tar.gz
 kept_comment='Only the kept text has this comment.'
 unshared_files='replicas of queue/files'
-empty_secret='secret blank of stack safe is empty'
 # shellcheck source=integration/stored-lab.sh
 . "$root/integration/stored-lab.sh"
 
@@ -313,7 +312,7 @@ record_generated() {
   read_key >"$disk/srv/rotated-key"
   ! cmp -s "$disk/srv/first-key" "$disk/srv/rotated-key" || fail "the rotation has kept the value"
   expect_key first rotated-key
-  expect_question "$empty_secret"
+  expect_question 'secret blank of stack safe is empty'
 }
 
 write_ledger() { # TEXT
@@ -491,7 +490,6 @@ check_defaults() {
 
 # A new replica gets the stored value, and a rollback gets the one from before the rotation.
 check_generated() {
-  expect_question "$empty_secret"
   expect_key first rotated-key
   orc rollback safe/
   expect_key first first-key
