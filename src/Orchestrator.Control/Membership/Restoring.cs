@@ -94,11 +94,13 @@ internal static class Restoring
         // Certificates count in whole seconds.
         var endMs = nowMs - (nowMs % TimeSpan.MillisecondsPerSecond) + (long)CertificateLife.Whole.TotalMilliseconds;
         var own = directory.LoadAdminContext()?.Admin.Certificate.SerialNumber;
-        return RestoredAccess.Suspend(state, nowMs, endMs, own);
+        var snapshot = RestoredAccess.Suspend(state, nowMs, endMs, own).ToSnapshot();
+        snapshot.Cluster = WithNewJoinTokens(state.Cluster!.Clone(), nowMs);
+        return ClusterState.FromSnapshot(snapshot);
     }
 
     // The former token may have been replaced after the backup, because somebody else knew it.
-    private static void ReplaceJoinTokens(Cluster cluster, long nowMs)
+    private static Cluster WithNewJoinTokens(Cluster cluster, long nowMs)
     {
         using var authority = CertificateAuthority.Of(cluster, Role.Server).Certificate;
         var (server, agent) = (JoinToken.Create(Role.Server, authority), JoinToken.Create(Role.Agent, authority));
@@ -107,6 +109,7 @@ internal static class Restoring
         if (cluster.AgentToken.Length > 0)
             (cluster.AgentToken, cluster.AgentTokenHash) = (agent.ToString(), TokenCheck.Hash(agent));
         (cluster.ServerTokenMs, cluster.AgentTokenMs) = (nowMs, nowMs);
+        return cluster;
     }
 
     // An apply may have moved the end of a preview since the backup, and the end deletes its data.
@@ -118,7 +121,6 @@ internal static class Restoring
     private static Cluster SuccessorOf(Cluster cluster, long nowMs)
     {
         var next = new Cluster(cluster) { RestoreId = JoiningEndpoint.NewId(), IsDrill = false };
-        ReplaceJoinTokens(next, nowMs);
         next.Ancestors.Add(new Ancestor { Id = BackupNames.IdOf(cluster), UntilMs = nowMs });
         if (next.Ancestors.Count > AncestorLimit)
             next.Ancestors.RemoveAt(0);
