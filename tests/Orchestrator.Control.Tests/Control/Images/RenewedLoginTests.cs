@@ -109,7 +109,7 @@ public sealed class RenewedLoginTests : IDisposable
     }
 
     [Fact]
-    public async Task A_known_image_is_applied_although_the_helper_has_never_answered()
+    public async Task A_known_image_can_be_accepted_although_the_helper_has_never_answered()
     {
         await using var registry = await FakeRegistry.StartAsync();
         await using var group = await ServerGroup.StartAsync(1);
@@ -121,9 +121,12 @@ public sealed class RenewedLoginTests : IDisposable
         await api.CreateSecretAsync(Login(registry.Address, _name), cancellationToken: stop);
         File.Delete($"{_directory}/answer");
 
-        var applied = await api.ApplyStackAsync(apply, cancellationToken: stop);
+        var stopped = await Assert.ThrowsAsync<RpcException>(
+            () => api.ApplyStackAsync(apply, cancellationToken: stop).ResponseAsync);
+        apply.Accept.Add("stale-image");
+        await api.ApplyStackAsync(apply, cancellationToken: stop);
 
-        Assert.Contains($"docker-credential-{_name}", Assert.Single(applied.Warnings), StringComparison.Ordinal);
+        Assert.Contains($"docker-credential-{_name}", stopped.Status.Detail, StringComparison.Ordinal);
     }
 
     private void Answer(string password) =>
