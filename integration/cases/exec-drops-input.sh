@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A user of Compose opens a shell with `orc exec web sh`, and loads a dump with `orc exec -T db psql <dump.sql`.
-# Right: each works, or names -i. None ends with 0 and no word after doing nothing.
+# Right: each gets its input, also without a flag.
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
 need script
@@ -14,7 +14,7 @@ touch "$work/screen"
 grep -q ^42 "$work/screen" || wrong "at a terminal, exec web sh gives no shell"
 echo rows >"$work/dump"
 [ "$(fed exec -T web cat <"$work/dump")" = rows ] || wrong "exec -T drops its input"
-fed exec web cat <"$work/dump" | grep -q ' -i ' || wrong "a redirected file is dropped silently"
-echo rows | fed exec web cat | grep -q ' -i ' || wrong "the bytes of a pipe are dropped silently"
+[ "$(fed exec web cat <"$work/dump")" = rows ] || wrong "a redirected file is dropped"
+[ "$(echo rows | fed exec web cat)" = rows ] || wrong "the bytes of a pipe are dropped"
 [ -z "$(fed exec web cat </dev/null)" ] || wrong "an empty input gets a note"
-right "each command gets its input, or names the flag"
+right "each command gets its input"
