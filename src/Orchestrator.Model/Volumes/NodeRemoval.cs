@@ -25,7 +25,7 @@ public static class NodeRemoval
         if (LastCopies(state, node.Id).ToList() is not [var first, .. var rest])
             return Kept(state, node, force: true).Any(volume => IsAwaited(state, volume, volume.On(node.Id)!))
                 ? $"node {node.Hostname} has the only files of volume {string.Join(", ", OwnData(state, node))}; "
-                    + "a drain moves them away" : null;
+                    + "a drain or `orc volume move` moves them away" : null;
         // A user who insists after this refusal sees no other one, so it names all that the node takes along.
         var others = rest.Select(obstacle => obstacle.Volume).Union(OwnData(state, node)).ToList();
         return others.Count == 0 ? $"{first}" : $"{first}; the node also has data of {string.Join(", ", others)}";
@@ -62,12 +62,13 @@ public static class NodeRemoval
     private static IEnumerable<string> OwnData(ClusterState state, Node node) =>
         Kept(state, node, force: true).Where(volume => !volume.On(node.Id)!.LeftBehind).Select(volume => volume.Name);
 
-    // The anonymous volume of a removed service counts only if it is a database, because most others are leftovers.
+    // A removed service gets its anonymous volume again when it returns, so only caches and unwritten ones may go.
     private static bool IsAwaited(ClusterState state, Volume volume, VolumeCopy copy) =>
         volume.IsUnnamed() && (copy.Filled || copy.Doubtful) && copy.Users.Any(user => user.OfSlot
             && (state.Services.GetValueOrDefault(user.ServiceId) is { } service
                 ? UseRecords.IsAsked(service, user)
                     && VolumeNames.Tying(service.Stack, service.Spec, user.Slot).Contains(volume.Name)
                     && DataTies.Of(service.Stack, service.Spec, user.Slot, volume.Name) == DataTie.Ties
-                : user.Targets.Any(DatabasePaths.Contains)));
+                : user.Targets.Any(DatabasePaths.Contains)
+                    || (copy is { IsUnchanged: false, Superseded: false } && !user.SkipsBackups)));
 }

@@ -79,6 +79,17 @@ public sealed class DataTieTests
         Assert.Equal(next, cluster.Live("db").Single().NodeId);
     }
 
+    [Theory, InlineData("/data", true), InlineData("/app/cache", false)]
+    public void A_node_stays_for_the_written_files_of_a_removed_stack(string path, bool stays)
+    {
+        var cluster = Forecasts.StartOnA(Unnamed("app", path));
+        cluster.Do(new Operation { RemoveStack = new RemoveStack { Name = "shop" } });
+        cluster.Settle();
+        cluster.PowerOff("a");
+
+        Assert.Equal(stays, NodeRemoval.Obstacle(cluster.State, cluster.State.Nodes["a"]) is not null);
+    }
+
     [Theory, InlineData("app", true), InlineData("redis", false)]
     public void A_removed_node_is_remembered_with_files_that_tie(string image, bool isKept)
     {
