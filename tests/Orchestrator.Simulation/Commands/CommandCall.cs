@@ -17,6 +17,7 @@ internal sealed class CommandCall(
     private const long PollMs = 100, PatienceMs = 30_000;
 
     private readonly List<Operation> _releases = [];
+    private bool _hasEnded;
 
     public Action? AtEnd { get; init; }
 
@@ -49,27 +50,15 @@ internal sealed class CommandCall(
         work.Session(nodeId) is not null && cluster.Network.ReachBoth(server.Name, nodeId)
         && cluster.Machine(nodeId) is { Agent.IsPaused: false } machine ? machine : null;
 
-    public Func<bool> Propose(params IReadOnlyList<Operation> operations)
-    {
-        ChangeResult? result = null;
-        work.Propose(operations, answer => result = answer);
-        return () => result?.Refusal is { } refusal ? throw Refusal(refusal.Message) : result is not null;
-    }
+    public Func<bool> Propose(params IReadOnlyList<Operation> operations) => Propose(operations, () => { });
 
     /// <summary>Keeps replicas away from the node's files until the command ends, and stops the present ones.</summary>
     public Func<bool> Hold(string volume, string nodeId)
     {
         var hold = new HoldVolume { Name = volume, NodeId = nodeId, Reason = "is used by a command", Stop = true };
         var release = new Operation { ReleaseVolume = new ReleaseVolume { Name = volume, NodeId = nodeId } };
-        var isHeld = Propose(new Operation { HoldVolume = hold });
-        return () =>
-        {
-            if (!isHeld())
-                return false;
-            if (!_releases.Contains(release))
-                _releases.Add(release);
-            return !VolumeNames.Users(State.ReplicasOn(nodeId), volume).Any();
-        };
+        var isHeld = Propose([new Operation { HoldVolume = hold }], () => Remember(release));
+        return () => isHeld() && !VolumeNames.Users(State.ReplicasOn(nodeId), volume).Any();
     }
 
     /// <summary>Puts files beside the node's volumes, and returns the name of their arrival.</summary>
@@ -87,6 +76,26 @@ internal sealed class CommandCall(
             throw Refusal(obstacle.Problem);
         Reach(nodeId).Pool.SetAside(volume);
         return Propose(new Operation { ForgetVolume = new ForgetVolume { Name = volume, NodeId = nodeId } });
+    }
+
+    private Func<bool> Propose(IReadOnlyList<Operation> operations, Action accepted)
+    {
+        ChangeResult? result = null;
+        work.Propose(operations, answer =>
+        {
+            if ((result = answer).Refusal is null)
+                accepted();
+        });
+        return () => result?.Refusal is { } refusal ? throw Refusal(refusal.Message) : result is not null;
+    }
+
+    // As VolumeHolds does, a command lifts each of its holds, also one that is granted after another was refused.
+    private void Remember(Operation release)
+    {
+        if (_hasEnded)
+            work.Propose([release], _ => { });
+        else if (!_releases.Contains(release))
+            _releases.Add(release);
     }
 
     private void Continue(IEnumerator<Func<bool>> steps, Func<bool> condition, long leftMs)
@@ -112,6 +121,7 @@ internal sealed class CommandCall(
     private void End(string answer)
     {
         cluster.Trace.Write("u", $"orc {command.Text}: {answer}");
+        _hasEnded = true;
         if (_releases.Count > 0)
             work.Propose(_releases, _ => { });
         AtEnd?.Invoke();
