@@ -90,7 +90,9 @@ public static class VolumeNames
         where copy is { Kind: not PathKind.PathDevice } && copy.IsOnlyHere()
             && (copy.Arrival.Length > 0 || TieOf(state, replica, name) == DataTie.Ties)
         let user = copy.Users.FirstOrDefault(u => u.ReplicaId == replica.Id)
-        where user?.Found ?? (DataPaths.IsPath(name) && copy is { Filled: true, LeftBehind: false })
+        // The record of a slot names only its last placed replica, but one decision can place two.
+        where user?.Found ?? (copy is { Filled: true, LeftBehind: false }
+            && (DataPaths.IsPath(name) || copy.UserOf(replica.ServiceId, replica.Slot)?.Found == true))
         select KeyValuePair.Create(name, copy.Arrival);
 
     /// <summary>Returns the paths that the replica's slot had on a network file system or as an unchanged file. The
