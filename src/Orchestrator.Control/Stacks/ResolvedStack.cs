@@ -97,7 +97,8 @@ internal sealed record ResolvedStack(
         return this with { Facts = facts, Project = isRecorded ? record : null };
     }
 
-    // Nobody has accepted a new gap of a service that the apply leaves as it is.
+    // A mark says that the user has accepted an empty variable. An apply does not check the services that it leaves
+    // alone, so their new empty variables get no mark.
     private GapMarks? MarkGaps(IEnumerable<ValueGap> gaps)
     {
         var known = State.Stacks.GetValueOrDefault(Spec.Name)?.Project;

@@ -66,7 +66,8 @@ internal static class AuthorityChanges
         OutdateBackup(cluster);
     }
 
-    // Whoever had the old key could make logins and invitations. A token keeps its record, so that it can be rotated.
+    // All logins and invitations end, because a thief of the old CA key could have made them. The record of a token
+    // stays, so that `orc token rotate` can renew that token.
     private static AccountRecords EndLogins(AccountRecords accounts, long nowMs)
     {
         foreach (var user in accounts.Users.Values.Where(user => user.InvitedUntilMs > nowMs))

@@ -89,7 +89,8 @@ internal sealed class CommandCall(
         return () => result?.Refusal is { } refusal ? throw Refusal(refusal.Message) : result is not null;
     }
 
-    // As VolumeHolds does, a command lifts each of its holds, also one that is granted after another was refused.
+    // The leader may grant a hold after the command has ended with a refusal. The command must release that hold, too,
+    // as the real VolumeHolds does.
     private void Remember(Operation release)
     {
         if (_hasEnded)
