@@ -13,6 +13,7 @@ namespace Orchestrator.Tests.Agent.ProjectFiles;
 
 /// <summary>A chown or a chmod of the project arrives once, and no other checkout takes it back.</summary>
 /// <remarks>An entry is "NAME:UID:MODE", with "=CONTENT" for a file. A "!" marks the choices of a user.</remarks>
+[Collection(nameof(SentDirectoryTests))]
 public sealed class SentAccessTests : IDisposable
 {
     private const string First = ".:1000:755 a:1000:644=1 d:1000:755 d/b:1000:644=1";

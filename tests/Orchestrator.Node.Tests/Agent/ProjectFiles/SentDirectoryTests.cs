@@ -12,7 +12,11 @@ namespace Orchestrator.Tests.Agent.ProjectFiles;
 
 /// <summary>A writable directory follows its versions, and keeps all that containers have written.</summary>
 /// <remarks>A tree is a text: "d/" is a directory, "a=1" a file with its content, and "l>a" a link. Git tracks
-/// the entries, except for those with a sender such as "a=1@ann". The entry "./@ann" names the checkout.</remarks>
+/// the entries, except for those with a sender such as "a=1@ann". The entry "./@ann" names the checkout.
+/// These tests run alone. The child of another test has all descriptors of this process until it starts its program, so
+/// a file that was just written would still count as open for writing, and an update would wait.</remarks>
+[Collection(nameof(SentDirectoryTests))]
+[CollectionDefinition(nameof(SentDirectoryTests), DisableParallelization = true)]
 public sealed class SentDirectoryTests : IDisposable
 {
     private const string First = "a=1 b=1 d/ d/c=1 e/ e/f=1 g=1 l>a", Second = "a=2 d/ d/c=1 d/n=2 e=2 g/ g/h=2 l>e";
