@@ -59,7 +59,7 @@ public static class ChangeFindings
             .. new ReturnChecks(stack, after).Find(), .. new ProjectChecks(stack, facts).Find(),
             .. new ReplicaChecks(stack, after).Find(), .. new EmptyMountChecks(stack, after).Find(),
             .. OpenPortChecks.Of(stack),
-            .. new UntiedChecks(stack, facts).Find(), .. ConstraintChecks.Of(stack), .. UnusedBackupChecks.Of(stack),
+            .. new UntiedChecks(stack, facts).Find(), .. UnusedBackupChecks.Of(stack),
             .. PasswordChecks.Of(stack, after),
         ];
     }

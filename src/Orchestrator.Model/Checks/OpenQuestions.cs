@@ -34,7 +34,7 @@ public static class OpenQuestions
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
-            ?? ConstraintChecks.FindOpen(state, service, question) ?? MemberChecks.FindOpen(state, stack.Name, question)
+            ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
             ?? PasswordChecks.FindOpen(stack.Name, question, nowMs)
         where shown is not null

@@ -101,10 +101,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "other-directory", RiskKind.OtherProject,
         "A similar file from another directory of the same name removes a service, or gives it another program.");
 
-    public static readonly FindingKind UnmetConstraint = Question(
-        "unmet-constraint", RiskKind.UnmetConstraint,
-        "A global service stops on all nodes, because none meets its new constraints.");
-
     public static readonly FindingKind MembersTogether = Question(
         "members-together", RiskKind.StoppedMembers,
         "A change replaces several members of a replicated database at once.");

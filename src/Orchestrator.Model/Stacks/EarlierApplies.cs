@@ -116,8 +116,7 @@ public static class EarlierApplies
 
     // A constraint makes no version, so only the nodes tell whether it can work.
     private static bool HasNoNode(ClusterState state, Service service, ServiceSpec spec) =>
-        spec is { Constraints.Count: > 0, Mode: not ServiceMode.Global }
-        && !FormerConstraints.AreMet(state, spec.Constraints)
+        spec.Constraints.Count > 0 && !FormerConstraints.AreMet(state, spec.Constraints)
         && (service.FormerConstraints is not null || !spec.Constraints.Equals(service.Spec.Constraints));
 
     private static IEnumerable<string> Compare(StackSpec before, StackSpec after)

@@ -1,14 +1,15 @@
 namespace Orchestrator.Model.State;
 
 /// <summary>A new constraint that no node meets stops nothing. The service goes on under its former constraints.
-/// A global service is the exception, because it cannot be scaled to 0.</summary>
+/// </summary>
 internal static class FormerConstraints
 {
     /// <summary>Returns the constraints that a service must remember when it gets this spec.</summary>
     public static ConstraintList? After(Draft draft, Service known, ServiceSpec next)
     {
         bool IsMet(ServiceSpec spec) => draft.Nodes.Any(node => NodeRules.Meets(spec.Constraints, node, draft.Cluster));
-        var stops = draft.Level >= FormatLevel.Seventh && next.Mode == ServiceMode.Global
+        // The log of format level 7 has global services that were stopped in this way.
+        var stops = draft.Level == FormatLevel.Seventh && next.Mode == ServiceMode.Global
             && known.Spec.Mode == ServiceMode.Global;
         if (draft.Level < FormatLevel.Sixth || stops || IsMet(next))
             return null;

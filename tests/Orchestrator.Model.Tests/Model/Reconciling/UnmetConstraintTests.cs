@@ -20,18 +20,16 @@ public sealed class UnmetConstraintTests
     private List<Replica> Serving => _cluster.Live("web").FindAll(replica => replica.IsServing());
 
     [Theory, InlineData("one"), InlineData("two")]
-    public void A_global_service_stops_with_a_question(string image)
+    public void A_global_service_stays_too(string image)
     {
         var risky = new RiskyCluster("a", "b");
         risky.Apply(Web("one").With(web => web.Mode = ServiceMode.Global));
+        var before = risky.Cluster.Live("web").Select(replica => replica.Id).ToList();
 
-        var findings = risky.DoAsScript(risky.Put("shop", OnSsd(image).With(web => web.Mode = ServiceMode.Global)));
+        risky.Do(risky.Put("shop", OnSsd(image).With(web => web.Mode = ServiceMode.Global)));
 
-        Assert.Equal(VerdictState.Up, risky.Cluster.AwaitVerdict().State);
-        Assert.Empty(risky.Cluster.Live("web"));
-        Assert.Equal(("unmet-constraint", 1), (findings.Single().Kind.Name, risky.Questions.Count));
-        risky.Apply(Web(image).With(web => web.Mode = ServiceMode.Global));
-        Assert.Equal((2, 0), (risky.Cluster.Running("shop/web"), risky.Questions.Count));
+        Assert.Equal(VerdictState.Failed, risky.Cluster.AwaitVerdict().State);
+        Assert.Equal(before, risky.Cluster.Live("web").Select(replica => replica.Id));
     }
 
     [Theory, InlineData("one"), InlineData("two")]
