@@ -34,7 +34,6 @@ public static class OpenQuestions
             ?? OfRollback(service, question, nowMs) ?? OfProject(stack, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
-            ?? MemberChecks.FindOpen(state, stack.Name, question)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
             ?? PasswordChecks.FindOpen(stack.Name, question, nowMs)
         where shown is not null

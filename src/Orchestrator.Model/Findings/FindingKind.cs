@@ -101,14 +101,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "other-directory", RiskKind.OtherProject,
         "A similar file from another directory of the same name removes a service, or gives it another program.");
 
-    public static readonly FindingKind MembersTogether = Question(
-        "members-together", RiskKind.StoppedMembers,
-        "A change replaces several members of a replicated database at once.");
-
-    public static readonly FindingKind LostMajority = Question(
-        "lost-majority", RiskKind.StoppedMembers,
-        "A drain or a move leaves no majority of the members of a replicated database.");
-
     public static readonly FindingKind MovedVariable = Question(
         "moved-variable", RiskKind.OtherData,
         "`orc migrate` changes the name of the node in a variable of a global service or a plain container with data.");

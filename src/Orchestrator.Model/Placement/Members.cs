@@ -4,7 +4,7 @@ using Orchestrator.Model.Specs;
 namespace Orchestrator.Model.Placement;
 
 /// <summary>The services whose replicas keep copies of the same data, as the members of etcd do. The specs only suggest
-/// that, so the result may give a preference or a question, and nothing more.</summary>
+/// that, so the result may give a preference or a wait, and stops nothing.</summary>
 /// <param name="Services">The list has one service with a stable identity, or several with one replica each.</param>
 public sealed partial record Members(IReadOnlyList<ServiceSpec> Services)
 {

@@ -40,10 +40,13 @@ public static class VolumeDepartures
     public static bool MayBegin(ClusterState state, VolumeDeparture departure, IReadOnlyList<VolumeDeparture> all)
     {
         var serving = departure.Replicas.Where(replica => replica.IsServing()).ToList();
+        var leaving = new HashSet<string>();
+        var turns = new MemberTurns(state, leaving);
         return departure.Obstacle is null && departure.Copies.All(copy => copy.Held.Length == 0)
             && !departure.Replicas.Any(NodeRules.WaitsForNode)
             && serving.TrueForAll(replica => state.Services.GetValueOrDefault(replica.ServiceId) is not { } service
-                || DisruptionBudget.Allows(state, service, replica, new HashSet<string>()))
+                || (DisruptionBudget.Allows(state, service, replica, leaving)
+                    && turns.FindWait(service, replica) is null))
             && (serving.Count == 0 || FindArriving(state, departure.Services, all) is null);
     }
 

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Checks;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Planning;

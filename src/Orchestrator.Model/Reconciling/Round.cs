@@ -40,6 +40,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     public MissingNodes Missing { get; } = new(state, nowMs);
 
+    public MemberTurns MemberTurns => field ??= new MemberTurns(state, _leaving);
+
     public string NewId(string serviceId, int slot)
     {
         var id = SeedHash.Id(seed, state.Revision, serviceId, slot);
@@ -88,18 +90,20 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// record.</summary>
     public bool IsGone(Replica replica) => !replica.IsPlaced() && _leaving.Contains(replica.Id);
 
-    /// <summary>Returns whether a replica may stop before its successor runs (<c>x-orc-min-available</c>). If not, the
-    /// method writes the reason into the replica's message.</summary>
+    /// <summary>Returns whether a replica may stop before its successor runs, by <c>x-orc-min-available</c> and
+    /// the other members of its system. If not, the method writes the reason into the replica's message.</summary>
     public bool MayGo(Service service, Replica replica)
     {
         if (StaysForData(service, replica))
             return false;
         // No successor can come while a whole site shuts down.
-        var may = (IsUrgent(replica) && state.Ranking.Count == 0)
-            || DisruptionBudget.Allows(state, service, replica, _leaving);
-        if (!may)
-            Explain(replica, Explanation.KeptAvailable(DisruptionBudget.Explain(state, service)));
-        return may;
+        if (IsUrgent(replica) && state.Ranking.Count == 0)
+            return true;
+        var wait = !DisruptionBudget.Allows(state, service, replica, _leaving) ? DisruptionBudget.Explain(state, service)
+            : IsUrgent(replica) ? null : MemberTurns.FindWait(service, replica);
+        if (wait is not null)
+            Explain(replica, Explanation.KeptAvailable(wait));
+        return wait is null;
     }
 
     /// <summary>Returns whether the replica runs on until its volumes have moved, and writes that into its message.

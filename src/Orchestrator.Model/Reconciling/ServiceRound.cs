@@ -29,6 +29,7 @@ internal sealed partial class ServiceRound(
     private SlotGroups _groups = null!;
     private bool _updating;
     private Explanation? _waitsFor;
+    private string? _memberWait;
 
     /// <returns>The state of the service's rollout. Null if this method has rolled the service back, because it has
     /// then already reconciled the earlier version.</returns>
@@ -66,7 +67,8 @@ internal sealed partial class ServiceRound(
         foreach (var (view, old) in _moves.Next(_views))
             Refill(view, old);
         ReplaceNext();
-        var state = _rollout.Report(_views, _outdated.Count > 0 && !service.IsRollback() ? _waitsFor?.Message : null);
+        var state = _rollout.Report(
+            _views, _outdated.Count > 0 && !service.IsRollback() ? _waitsFor?.Message ?? _memberWait : null);
         FollowLimits();
         KeepElders();
         return state;
@@ -425,11 +427,22 @@ internal sealed partial class ServiceRound(
         // Replicas that are not ready for traffic are replaced first, because no client uses them.
         var next = _outdated.Where(o => !_rollout.IsTroubled(o.View)).OrderBy(o => o.Old.IsServing()).ThenBy(o => o.View.Number).ToList();
         var budget = _rollout.Budget(_views);
-        foreach (var (view, old) in next.TakeWhile(n => budget.Takes(n.View)))
+        foreach (var (view, old) in next.TakeWhile(n => budget.Takes(n.View) && TakesMemberTurn(n.Old)))
             if (!LacksRoomBeside(view, old))
                 Replace(view, old);
             else if (budget.Taken <= StopsAtOnce)
                 StopFirst(view, old);
+    }
+
+    private bool TakesMemberTurn(Replica old)
+    {
+        if (round.MemberTurns.FindWait(service, old) is { } wait)
+        {
+            _memberWait = $"{wait}; with `parallelism: 0` in update_config, a service does not wait";
+            return false;
+        }
+        round.MemberTurns.Begin(service);
+        return true;
     }
 
     private void Replace(SlotView view, Replica old)

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Findings;
 using Orchestrator.Model.Placement;
+using Orchestrator.Model.State;
 using Orchestrator.Tests.Compose;
 using Orchestrator.Tests.Model.Risks;
 using Xunit;
@@ -62,43 +62,76 @@ public sealed class MemberTests
         Assert.Equal("members-on-one-node", Assert.Single(_shop.Questions).Subject);
     }
 
-    [Fact]
-    public void A_change_of_all_members_is_a_question_while_they_are_down()
+    [Theory, InlineData("next", "next next next"), InlineData("bad", "bad etcd etcd"), InlineData("", "etcd etcd etcd")]
+    public void An_update_or_a_restart_stops_one_member_at_a_time(string image, string result)
     {
         _shop.Apply(Etcd());
+        var (before, serving) = (Serving(_shop.Cluster.State), WatchServing());
+        var restarts = Etcd().Select(spec => new Operation
+        {
+            SteerRollout = new SteerRollout { ServiceId = $"shop/{spec.Name}", Verb = RolloutVerb.RolloutRestart },
+        });
 
-        var findings = _shop.DoAsScript(_shop.Put("shop", Etcd("bad")));
+        _shop.Do(image.Length > 0 ? [_shop.Put("shop", Etcd(image))] : [.. restarts]);
+        _shop.Cluster.Settle(10_000);
 
-        Assert.Equal(FindingKind.MembersTogether, Assert.Single(findings).Kind);
-        Assert.Equal("only 0 of 3 members serve in shop/etcd1", Assert.Single(_shop.Questions).Problem);
-        Assert.Empty(_shop.DoAsScript(_shop.Put("shop", Etcd())));
-        Assert.Empty(_shop.Questions);
+        Assert.Equal(2, serving.Min());
+        Assert.Equal(result, string.Join(' ', Etcd().Select(spec => NewestOf(spec.Name).Spec.Container.Image)));
+        Assert.Equal(image == "bad" ? 2 : 0, Serving(_shop.Cluster.State).Intersect(before).Count());
     }
 
     [Fact]
-    public void A_change_of_one_member_or_of_a_chain_is_no_question()
+    public void Members_that_write_parallelism_0_are_updated_together()
     {
         _shop.Apply(Etcd());
-        var chain = Etcd("next");
-        foreach (var (earlier, later) in chain.Zip(chain.Skip(1)))
-            later.DependsOn.Add(new Dependency { Service = earlier.Name, Restart = true, Required = true });
+        var serving = WatchServing();
 
-        Assert.Empty(_shop.Find(_shop.Put("shop", [Etcd("next")[0], .. Etcd()[1..]])));
-        Assert.Empty(_shop.Find(_shop.Put("shop", chain)));
+        _shop.Apply(Etcd("next").Select(spec => spec.With(each => each.Update = new() { Parallelism = 0 })));
+
+        Assert.Equal(0, serving.Min());
     }
 
-    [Theory, InlineData(0, 1), InlineData(2, 0)]
-    public void Only_the_drain_that_takes_the_majority_is_a_question(int minAvailable, int questions)
+    [Fact]
+    public void A_release_mends_members_that_are_all_down()
+    {
+        _shop.Apply(Etcd("bad"));
+
+        _shop.Apply(Etcd());
+        _shop.Cluster.Settle(10_000);
+
+        Assert.Equal(3, Serving(_shop.Cluster.State).Count);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void The_drain_that_would_take_the_majority_waits(bool isStable)
     {
         var db = RiskyCluster.Db(new MountSpec { Source = "data" });
-        _shop.Apply(new ServiceSpec(db) { Replicas = 3, StableIdentity = true, MinAvailable = minAvailable });
-        Assert.Empty(_shop.Do(Drain("a")));
+        _shop.Apply(isStable ? [new ServiceSpec(db) { Replicas = 3, StableIdentity = true }] : Etcd());
+        _shop.Do(Drain("a"));
 
-        var found = _shop.Examine(Drain("b"));
+        var notes = _shop.DoAsScript(Drain("b"));
 
-        Assert.Equal(questions, found.Count);
-        Assert.All(found, risk => Assert.Matches(@"only 1 of 3 .* back db\.\d", $"{risk.Problem} {risk.Remedy}"));
+        Assert.Contains(notes, note => note.Problem.StartsWith("the drain waits", StringComparison.Ordinal));
+        Assert.Equal(2, Serving(_shop.Cluster.State).Count);
+        _shop.Cluster.Drain("a", Availability.Active);
+        _shop.Cluster.Settle(10_000);
+        Assert.DoesNotContain(_shop.Cluster.State.ReplicasOn("b").All.Values, replica => replica.IsLive());
     }
+
+    private static List<string> Serving(ClusterState state) =>
+    [
+        .. state.Replicas.Values.Where(each => each.IsServing() && each.Desired == DesiredState.DesiredRunning)
+            .Select(replica => replica.Id),
+    ];
+
+    private List<int> WatchServing()
+    {
+        var seen = new List<int>();
+        _shop.Cluster.Applied += state => seen.Add(Serving(state).Count);
+        return seen;
+    }
+
+    private Replica NewestOf(string service) => _shop.Cluster.State.ReplicasOf($"shop/{service}").Slot(1).Newest!;
 
     private static Operation Drain(string node) =>
         new Operation { UpdateNode = new UpdateNode { NodeId = node, Availability = Availability.Drain } };

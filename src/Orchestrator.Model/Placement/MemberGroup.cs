@@ -1,8 +1,7 @@
-using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
-namespace Orchestrator.Model.Checks;
+namespace Orchestrator.Model.Placement;
 
 /// <summary>The members of a replicated system, with their replicas in one state.</summary>
 internal sealed record MemberGroup(ClusterState State, string Stack, Members Members)
@@ -23,8 +22,10 @@ internal sealed record MemberGroup(ClusterState State, string Stack, Members Mem
     /// <summary>Two members are a primary and its replica, of which one is enough.</summary>
     public int Needed => Members.Count == 2 ? 1 : Members.Majority;
 
-    public static IEnumerable<MemberGroup> In(ClusterState state) =>
-        from service in state.Services.Values
+    public static IEnumerable<MemberGroup> In(ClusterState state) => Among(state, state.Services.Values);
+
+    public static IEnumerable<MemberGroup> Among(ClusterState state, IEnumerable<Service> services) =>
+        from service in services
         where service is { Removing: false, Stopped: false, Run: null } && Members.MayBeMember(service.Spec)
         group service.Spec by service.Stack into stack
         from members in Members.In(stack)
