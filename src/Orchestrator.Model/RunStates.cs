@@ -16,6 +16,9 @@ public static class RunStates
     /// they are not started again.</summary>
     public static bool IsJob(this ServiceSpec spec) => spec.IsScheduled() || (spec.Restart?.Condition ?? RestartCondition.Any) != RestartCondition.Any;
 
+    /// <summary>Returns whether a program of the service can be done for good.</summary>
+    public static bool MayEnd(this ServiceSpec spec) => spec.IsJob();
+
     /// <summary>Returns whether the other service starts only when this one has completed.</summary>
     public static bool IsStepOf(this Service service, ServiceSpec other) => other.DependsOn.Any(dependency =>
         dependency.Service == service.Name && dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully);

@@ -7,6 +7,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -87,6 +88,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         steer.SteerRollout.OpensRoutes = request.OpensRoutes;
         // A script that undoes after each failed apply must not go back twice after an automatic rollback.
         steer.SteerRollout.ConfirmsRollback = request is { Verb: RolloutVerb.RolloutUndo, ToVersion: 0 };
+        steer.SteerRollout.SkipsJob = request.Verb == RolloutVerb.RolloutUndo
+            && store.State.FormatLevel >= FormatLevel.Eighth && DataGuards.WouldRunJob(store.State, service);
         steer.SteerRollout.ExpectedSpecRevision = request.ExpectedSpecRevision;
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);

@@ -31,7 +31,7 @@ public static class OpenQuestions
         from question in stack.Questions
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, question.Service))
         let shown = OfSharedPath(state, service, question)
-            ?? OfRollback(service, question, nowMs) ?? OfProject(stack, question, nowMs)
+            ?? OfProject(stack, question, nowMs)
             ?? OfEmptyMount(state, service, question, nowMs)
             ?? MountQuestions.Find(state, service, question, nowMs)
             ?? UnusedBackupChecks.FindOpen(state, service, question, nowMs)
@@ -90,20 +90,5 @@ public static class OpenQuestions
                 Remedy = $"if that was another project, run orc rollback {stack.Name}/, and give it a name",
             };
         return null;
-    }
-
-    // The cluster cannot tell whether a rollback has damaged data. So it shows the question for one day, or until the
-    // service gets another image.
-    private static Finding? OfRollback(Service? service, OpenQuestion question, long nowMs)
-    {
-        var isJob = question.Kind == FindingKind.EarlierJob.Name;
-        if ((!isJob && question.Kind != FindingKind.EarlierProgram.Name) || nowMs - question.AtMs >= DayMs
-            || service is null || SpecDifference.PinnedImage(service.Spec.Container) != question.Subject)
-            return null;
-        return new Finding
-        {
-            Problem = $"a rollback has started the earlier {(isJob ? "job" : "image of")} {service.Id} on later data",
-            Remedy = $"check its data, and read orc logs --all {service.Id}",
-        };
     }
 }

@@ -81,13 +81,6 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "other-password", RiskKind.OtherPassword,
         "A generated secret gets another value, or a database with data gets a new generated secret.");
 
-    public static readonly FindingKind EarlierJob = Question(
-        "earlier-job", RiskKind.EarlierJob, "A rollback runs the earlier version of a job, such as a migration.");
-
-    public static readonly FindingKind EarlierProgram = Question(
-        "earlier-program", RiskKind.EarlierProgram,
-        "A rollback starts an earlier image on data that a later one has served.");
-
     public static readonly FindingKind UnusedBackup = Question(
         "unused-backup", RiskKind.OtherData,
         "A volume begins empty, although the cluster has a backup of a removed volume of that name.");

@@ -5,8 +5,8 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Services;
 
 /// <summary>Finds the two ways in which going back touches data: an earlier job runs, or an earlier program gets data
-/// that a later one has served. The cluster does neither by itself, and asks a person.</summary>
-internal static class DataGuards
+/// that a later one has served. No rollback does the first, and only a person the second.</summary>
+public static class DataGuards
 {
     /// <summary>Returns the ids of the jobs that must not run when the cluster takes back the version of a service.
     /// </summary>
@@ -42,6 +42,9 @@ internal static class DataGuards
     public static bool MayDowngrade(ClusterState state, Service service, ServiceSpec earlier) =>
         IsGuardedProgram(state, service, earlier)
         && (MayHaveChangedData(state, service) || ReplicasOf(state, service).Any(replica => replica.RunningMs > 0));
+
+    public static string DescribeSkip(string stack, string job) =>
+        $"job {job} does not run again, until you run `orc rollout restart {ServiceIds.Of(stack, job)}`";
 
     private static bool IsGuardedJob(ServiceSpec spec) =>
         spec.IsJob() && !spec.IsScheduled() && spec.Rollback?.RunsAgain != true;

@@ -208,7 +208,7 @@ internal static class Rollouts
         {
             RolloutVerb.RolloutUndo when steer is { ConfirmsRollback: true, ToVersion: 0 }
                 && next.FindRolledBackVersion() is { } left => Confirm(left),
-            RolloutVerb.RolloutUndo => Undo(draft, next, steer.ToVersion, steer.OpensRoutes),
+            RolloutVerb.RolloutUndo => Undo(draft, next, steer),
             RolloutVerb.RolloutRestart => Restart(next, draft),
             _ => Steer(next, steer.Verb, draft.NowMs),
         };
@@ -260,14 +260,16 @@ internal static class Rollouts
         rollout.WithoutTraffic.AddRange(withoutTraffic);
     }
 
-    private static Refusal? Undo(Draft draft, Service service, int version, bool opensRoutes)
+    private static Refusal? Undo(Draft draft, Service service, SteerRollout undo)
     {
-        var (to, obstacle) = VersionTargets.Choose(service, version, draft.Level);
+        var (to, obstacle) = VersionTargets.Choose(service, undo.ToVersion, draft.Level);
         if (to is null)
             return obstacle;
-        if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "", opensRoutes)) is { } refusal)
+        if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "", undo.OpensRoutes)) is { } refusal)
             return refusal;
         service.History[^1].Undone = draft.Level >= FormatLevel.Fifth;
+        // An earlier version that is a server must start, even if the later one was a job.
+        service.Rollout.Skipped = undo.SkipsJob && service.Spec.MayEnd();
         return null;
     }
 

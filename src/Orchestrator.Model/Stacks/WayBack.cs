@@ -14,7 +14,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
     public bool OpensRoutes { get; init; }
 
     /// <summary>The names of the services that have failed, if the cluster goes back by itself. It is null for a
-    /// person, who is asked about data instead.</summary>
+    /// person, who also gets earlier images on later data.</summary>
     public IReadOnlyCollection<string>? Failed { get; init; }
 
     private StackSpec Present => field ??= PresentStacks.WithVersions(state, apply.Stack);
@@ -88,13 +88,12 @@ public sealed class WayBack(ClusterState state, StackApply apply)
             ? ReturnedSpecs.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
 
     private bool IsSkipped(StackSpec spec, ServiceSpec earlier) =>
-        Failed is not null && (Find(earlier.Name) is { } current
-            ? SpecDifference.ReplacesReplicas(current.Spec.WithoutDemands(), earlier) && earlier.IsJob()
+        Find(earlier.Name) is { } current
+            ? SpecDifference.ReplacesReplicas(current.Spec.WithoutDemands(), earlier) && earlier.MayEnd()
                 && DataGuards.WouldRunJob(state, current)
-            : DataGuards.WouldRunJob(earlier, spec.Services));
+            : DataGuards.WouldRunJob(earlier, spec.Services);
 
-    private string DescribeJob(string name) =>
-        $"job {name} does not run again, until you run `orc rollout restart {ServiceIds.Of(apply.Stack, name)}`";
+    private string DescribeJob(string name) => DataGuards.DescribeSkip(apply.Stack, name);
 
     // A service that keeps its image or its protections may need networks, volumes and secrets that the earlier apply
     // lacks.

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Model.Risks;
 public sealed class ReturnRiskTests
 {
     [Theory, InlineData(true), InlineData(false)]
-    public void Only_a_person_is_asked_about_the_job_and_the_database(bool isPerson)
+    public void Only_a_person_takes_the_database_back_and_nobody_runs_the_job(bool isPerson)
     {
         var story = new UpdateStory(StackReturnTests.Release("1", "one"));
         story.Apply(StackReturnTests.Release("2", "bad"));
@@ -22,23 +22,23 @@ public sealed class ReturnRiskTests
         var change = new Change { NowMs = story.Cluster.NowMs, Operations = { put } };
         var findings = ChangeFindings.Of(story.Cluster.State, change, ChangeFacts.None);
 
-        FindingKind[] expected = isPerson ? [FindingKind.EarlierProgram, FindingKind.EarlierJob] : [];
-        Assert.Equal(expected, findings.Select(finding => finding.Kind));
+        Assert.Equal(["job"], plan.SkippedJobs);
+        Assert.Equal(isPerson ? ["db"] : [], findings.Select(finding => finding.Subject));
+        Assert.All(findings, finding => Assert.Equal(FindingWeight.Note, finding.Weight));
     }
 
     [Fact]
-    public void The_question_of_a_script_stays_until_the_next_image()
+    public void The_undo_of_a_job_does_not_run_its_earlier_version()
     {
-        var risky = new RiskyCluster();
-        risky.Apply(RiskyCluster.Db(RiskyCluster.Volume("data")));
-        risky.Apply(RiskyCluster.Db(RiskyCluster.Volume("data"), image: "postgres:18"));
-        var undo = new SteerRollout { ServiceId = "shop/db", Verb = RolloutVerb.RolloutUndo };
+        var story = new UpdateStory(StackReturnTests.Release("1", "one"));
+        story.Apply(StackReturnTests.Release("2", "two"));
+        var undo = new SteerRollout { ServiceId = "shop/job", Verb = RolloutVerb.RolloutUndo, SkipsJob = true };
 
-        risky.DoAsScript(new Operation { SteerRollout = undo });
-        Assert.Equal("earlier-program", Assert.Single(risky.Questions).Subject);
-        risky.Apply(RiskyCluster.Db(RiskyCluster.Volume("data"), image: "postgres:18"));
+        story.Cluster.Do(new Operation { SteerRollout = undo });
+        story.Cluster.Settle(2000);
 
-        Assert.Empty(risky.Questions);
+        Assert.Equal("1", story.DigestOf("job"));
+        Assert.Equal("2", story.Cluster.State.ReplicasOf("shop/job").Slot(1).Newest!.Spec.Container.ImageDigest);
     }
 
     [Fact]
