@@ -5,7 +5,6 @@ using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Volumes;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Findings;
 
 namespace Orchestrator.Cli.Composing;
@@ -94,7 +93,7 @@ internal sealed record Teardown(DeployedProject Project)
             new ChangeFinding(kind, subject, problem, "leave out -v to keep the data") { Stack = Project.Stack };
         return
         [
-            Create(FindingKind.RemovedVolume, names, $"-v removes {names} from the cluster {cluster}").Identify(names),
+            Create(FindingKind.Volumes, names, $"-v removes {names} from the cluster {cluster}"),
             .. from risk in Volumes.Select(volume => volume.RemovalRisk).OfType<Risk>().DistinctBy(risk => risk.Id)
                let problem = $"{risk.Problem}, and -v removes it from the cluster {cluster}"
                select Create(FindingKind.ProtectedVolume, risk.Data, problem) with { Id = risk.Id },

@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Daily;
 
 /// <summary>All that <c>orc status</c> shows, for the cluster or for one stack.</summary>
 /// <param name="Stack">Null for the whole cluster.</param>
-/// <param name="Questions">Consequences of changes on which a script has gone on. They are no problems.</param>
+/// <param name="Questions">Reminders about the places of data. They are no problems.</param>
 /// <param name="Backups">Null if the user may not see them.</param>
 internal sealed record ClusterStatus(
     string? Stack, IReadOnlyList<MachineRow> Machines, IReadOnlyList<ServiceRow> Services,

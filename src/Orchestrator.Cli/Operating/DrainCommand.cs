@@ -55,7 +55,7 @@ internal static class DrainCommand
         {
             var request = new UpdateNodeRequest
             {
-                Node = name, Availability = Availability.Drain, Asks = consent.Asks(session, parse),
+                Node = name, Availability = Availability.Drain,
                 IsForeseen = forecast is not null, LeavesVolumes = drain.LeavesVolumes,
                 DrainedToo = { drain.Nodes.Skip(index + 1) },
             };

@@ -92,7 +92,6 @@ internal static class NodeCommands
             }
             Task<UpdateNodeResponse> UpdateAsync() =>
                 session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync;
-            request.Asks = consent.Asks(session, parse);
             var answer = await consent.CallAsync(session, parse, request.Accept, UpdateAsync, cancellation);
             session.Warn(answer.Warnings);
             session.Out.WriteLine($"node {answer.Node.Hostname}: {Labels(answer.Node)}");

@@ -12,7 +12,7 @@ namespace Orchestrator.Cli.Options;
 internal sealed class ConsentOptions
 {
     private readonly Option<bool> _yes =
-        Flag.Switch("--yes", "ask nothing: go on after questions, and stop at risks", "-y");
+        Flag.Switch("--yes", "ask nothing, and stop at a risk that is not accepted", "-y");
 
     public Option<string[]> Accept { get; } =
         Flag.Many("--accept", "ID|KIND", "go on despite the finding with this id, or all findings of this kind");
@@ -55,10 +55,10 @@ internal sealed class ConsentOptions
         Session session, ParseResult parse, IEnumerable<ChangeFinding> findings, CancellationToken stop)
     {
         var accepted = Read(parse).ToHashSet();
-        var open = findings.Where(each => !accepted.Contains(each.Id) && !accepted.Contains(each.Kind.Name)).ToList();
-        var least = Asks(session, parse) ? FindingWeight.Question : FindingWeight.Risk;
-        session.Warn(open.Where(each => each.Weight < least).Select(each => each.Describe()));
-        var lines = open.Where(each => each.Weight >= least).Select(each => each.Describe($"add --accept {each.Id}"));
+        var byWeight = findings.Where(each => !accepted.Contains(each.Id) && !each.Kind.IsNamedIn(accepted))
+            .ToLookup(each => each.Weight == FindingWeight.Note);
+        session.Warn(byWeight[true].Select(each => each.Describe()));
+        var lines = byWeight[false].Select(each => each.Describe($"add --accept {each.Id}"));
         if (string.Join('\n', lines.Select(Text.OneLine)) is not [_, ..] text)
             return;
         await (Asks(session, parse) ? AskAsync(session, text, stop) : throw new RefusedException(text));

@@ -44,7 +44,6 @@ internal sealed class DemandCommand
     {
         var demands = ReadDemands(parse);
         var request = new UpdatePolicyRequest { Stack = ReadStack(parse, demands), Demands = demands };
-        request.Asks = _consent.Asks(session, parse);
         var isDry = parse.GetValue(_dryRun);
         var status = isDry ? await session.Api.PlanDemandAsync(request, cancellationToken: stop)
             : await _consent.CallAsync(

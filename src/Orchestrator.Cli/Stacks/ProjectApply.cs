@@ -17,7 +17,7 @@ internal sealed class ProjectApply(Session session, ParseResult parse, ConsentOp
     public ApplyStackRequest RequestFor(ApplyScope? scope, IEnumerable<string> built) => new ApplyStackRequest
     {
         Spec = files.Spec, RequestId = Session.NewRequestId(), BuiltImages = { built }, Scope = scope,
-        FromRegistry = { files.FromRegistry }, Asks = consent.Asks(session, parse), KeepsStored = files.KeepsStored,
+        FromRegistry = { files.FromRegistry }, KeepsStored = files.KeepsStored,
         Project = files.Facts,
     };
 

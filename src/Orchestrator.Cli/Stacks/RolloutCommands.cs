@@ -109,7 +109,7 @@ internal static class RolloutCommands
         Session session, ParseResult parse, ConsentOptions consent, SteerRolloutRequest request,
         CancellationToken cancellation)
     {
-        (request.RequestId, request.Asks) = (Session.NewRequestId(), consent.Asks(session, parse));
+        request.RequestId = Session.NewRequestId();
         var answer = await consent.CallAsync(
             session, parse, request.Accept,
             () => session.Api.SteerRolloutAsync(request, cancellationToken: cancellation).ResponseAsync, cancellation);

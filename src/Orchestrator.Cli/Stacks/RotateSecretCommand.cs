@@ -22,7 +22,7 @@ internal static class RotateSecretCommand
                 throw new RefusedException($"secret {written}: expected STACK/NAME, as `orc secret ls` shows them");
             var request = new RotateSecretRequest
             {
-                Stack = stack, Name = name, RequestId = Session.NewRequestId(), Asks = consent.Asks(session, parse),
+                Stack = stack, Name = name, RequestId = Session.NewRequestId(),
             };
             var answer = await consent.CallAsync(
                 session, parse, request.Accept,

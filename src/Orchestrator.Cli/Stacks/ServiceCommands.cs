@@ -114,7 +114,7 @@ internal static class ServiceCommands
     {
         var service = status.Service;
         var request = new ScaleServiceRequest { Service = service.Id, Replicas = count };
-        (request.RequestId, request.Asks) = (Session.NewRequestId(), consent.Asks(session, parse));
+        request.RequestId = Session.NewRequestId();
         Task<ScaleServiceResponse> CallAsync() =>
             session.Api.ScaleServiceAsync(request, cancellationToken: cancellation).ResponseAsync;
         var answer = await consent.CallAsync(session, parse, request.Accept, CallAsync, cancellation);

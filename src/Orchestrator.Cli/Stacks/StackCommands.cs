@@ -77,7 +77,7 @@ internal static class StackCommands
     public static async Task<AppliedChange> RevertAsync(
         Session session, ParseResult parse, ConsentOptions consent, RevertStackRequest request, CancellationToken stop)
     {
-        (request.RequestId, request.Asks) = (Session.NewRequestId(), consent.Asks(session, parse));
+        request.RequestId = Session.NewRequestId();
         var answer = await consent.CallAsync(
             session, parse, request.Accept,
             () => session.Api.RevertStackAsync(request, cancellationToken: stop).ResponseAsync, stop);

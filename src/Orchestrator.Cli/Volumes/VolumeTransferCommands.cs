@@ -32,7 +32,6 @@ internal static class VolumeTransferCommands
         {
             var name = parse.GetRequiredValue(volume);
             var request = new MoveVolumeRequest { Name = name, To = parse.GetRequiredValue(to), From = parse.GetValue(from) ?? "", Stop = parse.GetValue(stop) };
-            request.Asks = consent.Asks(session, parse);
             return await consent.CallAsync(session, parse, request.Accept, async () =>
             {
                 using var call = session.Api.MoveVolume(request, cancellationToken: cancellation);

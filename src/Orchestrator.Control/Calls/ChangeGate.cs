@@ -62,7 +62,6 @@ internal sealed class ChangeGate(ReplicatedStore store)
             if ((FindRefusal(findings, change) ?? AskForConsent(findings, consent)) is { } refusal)
                 return new PassedChange(new ChangeResult { Refusal = refusal }, []);
             RecordAccepted(change, findings.Where(finding => finding.Id.Length > 0 && consent.Accepts(finding)));
-            change.Operations.Add(OpenQuestions.Record(state, findings, consent.Accepts, change.NowMs));
             return new PassedChange(await propose(), WarningsOf(findings, consent));
         }
         finally

@@ -11,7 +11,6 @@ using Orchestrator.Control.Updates;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Standbys;
@@ -65,7 +64,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         return new ExamineResponse
         {
             Findings = { FindPresent(work) },
-            Questions = { OpenQuestions.Of(state, NowMs) },
+            Questions = { Reminders.OfData(state) },
             Backups = { DataBackups.Of(state) },
             Survival = work.Get<ForecastLoop>().Newest,
         };
@@ -94,7 +93,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 BackupChecks.OfServers(state.Cluster, await servers),
                 (await servers).SelectMany(each => LoopFindings.Of(each.Member.Hostname, each.Facts?.Troubles ?? [])),
             },
-            Questions = { OpenQuestions.Of(state, NowMs), RebootChecks.Of(nodes, await servers) },
+            Questions = { Reminders.OfData(state), RebootChecks.Of(nodes, await servers) },
             Backups = { DataBackups.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

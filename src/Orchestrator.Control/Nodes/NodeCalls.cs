@@ -44,7 +44,7 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
         {
             Operations = { others.Prepend(update).Select(each => new Operation { UpdateNode = each }) },
         };
-        var consent = new Consent(request.Accept, request.Asks);
+        var consent = new Consent(request.Accept);
         var stops = await FindStopsAsync(node, request, cancellation);
         var (result, warnings) = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return result.Refusal is not null ? throw Refusals.Of(result.Refusal)

@@ -27,7 +27,7 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals, 
         UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
     {
         caller.Actor.Call?.Stack = request.Stack;
-        var consent = new Consent(request.Accept, request.Asks);
+        var consent = new Consent(request.Accept);
         Normalize(request, store.State.Accounts.PolicyOf(request.Stack));
         if (request.Demands is not null)
             return await DemandAsync(request, consent, caller, cancellation);

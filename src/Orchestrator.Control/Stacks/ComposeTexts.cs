@@ -48,7 +48,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var request = new ApplyStackRequest
         {
             Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, RequestId = project.RequestId,
-            ExpectedImages = { project.ExpectedImages }, Accept = { project.Accept }, Asks = project.Asks,
+            ExpectedImages = { project.ExpectedImages }, Accept = { project.Accept },
             KeepsStored = loaded.KeepsStored || project.IsEdit, Project = loaded.Facts, Files = offer,
         };
         if (project.HasExpectedRevision)

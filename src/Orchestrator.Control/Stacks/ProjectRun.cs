@@ -53,6 +53,6 @@ internal sealed class ProjectRun(StartRunRequest request, StackCalls stacks, Pro
         var accepted = findings.Where(each => each.Id.Length > 0 && consent.Accepts(each)).Select(each => each.Id);
         if (string.Join(", ", accepted) is [_, ..] ids && caller.Actor.Call is { } call)
             call.Action = $"accept {ids} and {call.Action}";
-        return ChangeGate.WarningsOf(findings.Where(each => each.Weight > FindingWeight.Note), consent);
+        return ChangeGate.WarningsOf(findings.Where(each => each.Weight == FindingWeight.Risk), consent);
     }
 }

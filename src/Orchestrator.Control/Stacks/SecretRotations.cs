@@ -26,7 +26,7 @@ internal sealed class SecretRotations(ReplicatedStore store, StackCalls stacks, 
         var stack = new ResolvedStack(spec, state, [next], new ProjectAnswer())
         {
             RotatedSecret = next.Name, IsEdit = true, Way = ApplyWay.Cli, TextVersion = lastApply.TextVersion,
-            Consent = new Consent(request.Accept, request.Asks),
+            Consent = new Consent(request.Accept),
         };
         return await stacks.CommitAsync(stack, request.RequestId, caller, stop);
     }

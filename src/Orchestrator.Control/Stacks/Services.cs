@@ -42,7 +42,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
             new Confinement(caller, store.State, null).CheckStart(service.Id);
         var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };
         var change = new Change { RequestId = request.RequestId, Operations = { scale } };
-        var consent = new Consent(request.Accept, request.Asks);
+        var consent = new Consent(request.Accept);
         var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return new ScaleServiceResponse { Revision = passed.Revision, Warnings = { passed.Warnings } };
     }
@@ -96,7 +96,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         else if (request.Verb is not RolloutVerb.RolloutPause)
             new Confinement(caller, store.State, null).CheckStart(id);
         var change = new Change { RequestId = request.RequestId, Operations = { steer } };
-        var consent = new Consent(request.Accept, request.Asks);
+        var consent = new Consent(request.Accept);
         var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return new SteerRolloutResponse
         {

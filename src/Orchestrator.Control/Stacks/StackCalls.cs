@@ -92,7 +92,7 @@ internal sealed class StackCalls(
         stack = stack with
         {
             Way = way,
-            Consent = new Consent(request.Accept, request.Asks),
+            Consent = new Consent(request.Accept),
             IsEdit = request.KeepsStored,
             // The kept services must not undo a change that has come since they were read.
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : hints.Scope?.Revision,
@@ -110,7 +110,7 @@ internal sealed class StackCalls(
         RevertStackRequest request, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        var (state, consent) = (store.State, new Consent(request.Accept, request.Asks));
+        var (state, consent) = (store.State, new Consent(request.Accept));
         var target = EarlierApplies.Choose(state, AppliesOf(state, request.Stack), request.Number);
         var apply = target.Apply
             ?? throw (target.NeedsChoice ? Refusals.Precondition(target.Obstacle) : Refusals.NotFound(target.Obstacle));
@@ -229,7 +229,7 @@ internal sealed class StackCalls(
             (spec, offer) = (scope.Merge(), scope.Reduce(offer));
         var stack = await FollowedStacks.ResolveAsync(hints, spec, store.State, caller, held =>
             resolver.ResolveAsync(spec, offer, held, caller, cancellation, options: preview, written: written));
-        return (stack with { Scope = hints.Scope }).Remark(FindingKind.Orphans, hints.Scope?.DescribeOrphans() ?? []);
+        return (stack with { Scope = hints.Scope }).Remark(FindingKind.KeptServices, hints.Scope?.DescribeOrphans() ?? []);
     }
 
     private Operation RestartOf(Service service, ResolvedStack stack, Caller caller)

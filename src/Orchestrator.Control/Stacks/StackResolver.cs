@@ -61,7 +61,7 @@ internal sealed class StackResolver(
         var contents = StackSecrets.Seal(
             spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
         generated.Mark(contents);
-        Remark(FindingKind.GeneratedSecret, generated.Notes);
+        Remark(FindingKind.Values, generated.Notes);
         RefuseAny(stored.KeepVersions(spec, state));
         var secrets = new SecretContents(spec, contents, state, key);
         RefuseAny(secrets.FindTemplateErrors());
@@ -75,7 +75,7 @@ internal sealed class StackResolver(
             preview is null && !copies.Contains(path) && (confinement.MayReadOnNodes(path) || shared.Contains(path));
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
-        Remark(FindingKind.StoredValues, [.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
+        Remark(FindingKind.Values, [.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
         if (hints.KeepsStored || offer is { Paths.Count: > 0 })
             confinement.MoveFiles(spec, MayReadOnNodes, path => !project.OnlySent.Contains(path));

@@ -66,7 +66,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             else
                 caller.Need(Right.Operate, other.Stack);
         var names = moves.ConvertAll(move => move.Volume.Name);
-        await CheckAsync(names, from, to, new Consent(request.Accept, request.Asks), responses, stop.Token);
+        await CheckAsync(names, from, to, new Consent(request.Accept), responses, stop.Token);
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (moves[0].Copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
             return;
@@ -143,8 +143,6 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     {
         var trial = new Change { Operations = { volumes.SelectMany(volume => TrialOfMove(volume, from, to)) } };
         var findings = await proposals.Gate.CheckAsync(trial, consent, cancellation);
-        if (OpenQuestions.Record(store.State, findings, consent.Accepts, proposals.NowMs).ToList() is [_, ..] notes)
-            await proposals.CommitAsync(Actors.Leader, cancellation, notes);
         foreach (var warning in ChangeGate.WarningsOf(findings, consent))
             await responses.WriteAsync(new VolumeProgress { Warning = warning }, cancellation);
     }

@@ -14,7 +14,7 @@ public static class DeviceChecks
         let device = spec.Container.Devices.FirstOrDefault(device => !OnEveryMachine.Contains(device.Source))
         where device is not null
         select new ChangeFinding(
-            FindingKind.Devices, spec.Name,
+            FindingKind.Nodes, spec.Name,
             $"service {spec.Name}: its replicas are also tried on nodes without {device.Source}",
             "add a constraint for the nodes that have it");
 }

@@ -19,7 +19,7 @@ internal sealed class PartingText(StackChange stack, Parting parting, bool isSti
         Create(FindingKind.OtherData, $"service {parting.Service} {Loss()} on {Node}{Cause()}", Remedy());
 
     public ChangeFinding NewFiles() => new ChangeFinding(
-        FindingKind.NewFiles, Old.Volume,
+        FindingKind.ProjectFiles, Old.Volume,
         $"service {parting.Service} no longer gets the files at {Old.Target} on {Node}, which it has never changed");
 
     public ChangeFinding NoBackups() => Create(

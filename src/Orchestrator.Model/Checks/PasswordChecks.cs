@@ -11,22 +11,15 @@ namespace Orchestrator.Model.Checks;
 internal static class PasswordChecks
 {
     private const string Remedy = "set the new password in the database, too";
-    private const long DayMs = 24 * 60 * 60 * 1000;
 
     public static IEnumerable<ChangeFinding> Of(StackChange stack, ClusterState after) =>
         from secret in stack.Put?.Spec.Secrets ?? []
         where secret.Kind == SecretKind.Secret
         let problem = FindChange(stack, secret) ?? FindStranger(stack, after, secret)
         where problem is not null
-        select stack.Create(FindingKind.OtherPassword, "", secret.Name, problem, Remedy).Identify("password");
-
-    // The cluster cannot tell whether the database has got the password, so the question ends after a while.
-    public static Finding? FindOpen(string stack, OpenQuestion question, long nowMs) =>
-        question.Kind != FindingKind.OtherPassword.Name || nowMs - question.AtMs >= DayMs ? null : new Finding
-        {
-            Problem = $"secret {question.Subject} of stack {stack} has a new value, which a database may not know",
-            Remedy = Remedy,
-        };
+        select stack.Put!.RotatedSecret == secret.Name || !stack.Staying.Any(service => HasData(stack, service))
+            ? stack.Create(FindingKind.Values, "", secret.Name, problem, Remedy)
+            : stack.Create(FindingKind.OtherPassword, "", secret.Name, problem, Remedy).Identify("password");
 
     private static string? FindChange(StackChange stack, SecretSpec secret)
     {

@@ -1,10 +1,11 @@
 using Orchestrator.Model.Findings;
 using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds the applies that give a stack to another project, or a project to another stack.</summary>
-internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
+internal sealed class ProjectChecks(StackChange stack, ILookup<string, WrittenData> records, ChangeFacts facts)
 {
     private const string OwnName = "if this is another project, give it its own `name:` at the top of its file";
 
@@ -34,18 +35,29 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
             return [];
         var isOtherRepository = earlier.FirstCommit.Length > 0 && identity.FirstCommit.Length > 0
             && !ProjectTraces.HaveOneRepository(earlier, identity);
-        var replaced = stack.Services.FirstOrDefault(service => service.Before is { } old
+        var replaced = stack.Services.Where(service => service.Before is { } old
             && (isOtherRepository ? !old.Spec.Equals(service.After)
                 : !ServiceChange.HaveOneProgram(old.Spec, service.After)));
-        if ((Removed.FirstOrDefault() ?? replaced?.Before) is not { } hit)
+        if (Removed.Concat(replaced.Select(service => service.Before!)).MaxBy(HasData) is not { } hit)
             return [];
         // A script may unpack each release into a new directory, and then only the content tells its project.
-        var isRisk = isOtherRepository || (Removed.Count > 0 && !KeepsMostServices());
+        var kind = isOtherRepository || (Removed.Count > 0 && !KeepsMostServices()) ? FindingKind.OtherProject
+            : HasData(hit) ? FindingKind.OtherDirectory : FindingKind.Project;
+        var verb = Removed.Contains(hit) ? "remove" : "replace";
         var problem = $"stack {stack.Name} comes from another {(isOtherRepository ? "repository" : "directory")}, and "
-            + $"this apply would {(Removed.Count > 0 ? "remove" : "replace")} its service {hit.Name}";
-        var kind = isRisk ? FindingKind.OtherProject : FindingKind.OtherDirectory;
+            + $"this apply {(kind == FindingKind.Project ? $"{verb}s" : $"would {verb}")} its service {hit.Name}";
         return [stack.Create(kind, hit.Name, "", problem, OwnName).Identify("project")];
     }
+
+    // The code of a release is no data, and neither are the files that a staying service goes on mounting.
+    private bool HasData(Service service) => WrittenData.Of(records[service.Id], service).Exists(data => data.IsMounted
+        && !facts.IsEmpty(data.Volume.Name, data.Copy)
+        && (DatabaseFiles.IsDatabase(service.Spec, data.Mount)
+            || !(facts.IsUnchanged(data.Volume.Name, data.Copy) || IsMountedByOthers(service, data))));
+
+    private bool IsMountedByOthers(Service service, WrittenData data) => stack.Staying.Any(spec =>
+        spec.Name != service.Name && stack.State.Services.ContainsKey(ServiceIds.Of(stack.Name, spec.Name))
+        && MountedData.Of(stack.Name, spec, data.Slot).Exists(mount => mount.Overlaps(data.Volume.Name)));
 
     // A release may both drop and add services, so the shorter list counts.
     private bool KeepsMostServices()
@@ -74,7 +86,7 @@ internal sealed class ProjectChecks(StackChange stack, ChangeFacts facts)
         from other in stack.State.Stacks.Values
         where other is { Preview: null, RenamedTo: "" } && ProjectTraces.AreSame(other.Project?.Identity, Identity)
             && HasSameVolume(other)
-        select new ChangeFinding(FindingKind.NewName, "", DescribeOther(other.Name), AdviseRename(other.Name));
+        select new ChangeFinding(FindingKind.Project, "", DescribeOther(other.Name), AdviseRename(other.Name));
 
     private bool HasSameVolume(Stack other) => other.Spec.Volumes.Where(volume => volume.ExternalName.Length == 0)
         .IntersectBy(stack.Put!.Spec.Volumes.Select(volume => volume.Name), volume => volume.Name).Any();

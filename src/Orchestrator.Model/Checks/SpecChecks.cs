@@ -34,8 +34,8 @@ internal sealed class SpecChecks(StackChange stack)
     [
         .. RecordedPlatforms.Warnings(State, Examined), .. VolumeOwner.Warnings(State, stack.Put?.Spec ?? Examined),
         .. AuthServices.Warnings(State, Examined, stack.Staying), .. OfStoppedServices(),
-        .. ChangeFinding.NotesOf(FindingKind.Standby, StandbyRules.Warnings(Examined, State)),
-        .. ChangeFinding.NotesOf(FindingKind.Isolation, IsolationFindings.Warnings(State, Examined)),
+        .. ChangeFinding.NotesOf(FindingKind.Volumes, StandbyRules.Warnings(Examined, State)),
+        .. ChangeFinding.NotesOf(FindingKind.Nodes, IsolationFindings.Warnings(State, Examined)),
         .. ImportChecks.Of(State, Examined), .. OutageChecks.Of(State, Examined),
         .. DeviceVolumes.Warnings(Examined), .. OfOlderSiblings(), .. OpenPathChecks.Of(stack),
         .. DeviceChecks.Of(State, Examined),
@@ -67,7 +67,7 @@ internal sealed class SpecChecks(StackChange stack)
     {
         if (stack.Put?.IsEdit == true && StackChange.ServicesOf(State, stack.Name).Any(service => service.Stopped))
             yield return new ChangeFinding(
-                FindingKind.StoppedStack, "",
+                FindingKind.KeptServices, "",
                 $"stopped services stay stopped until you run `orc stack start {stack.Name}`");
     }
 }

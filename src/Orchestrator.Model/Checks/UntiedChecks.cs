@@ -45,7 +45,7 @@ internal sealed class UntiedChecks(StackChange stack, ChangeFacts facts)
     private IEnumerable<ChangeFinding> OfAddedKeys(ServiceChange service) =>
         UntiedMount.Of(stack.Name, service.After).Except(UntiedMount.Of(stack.Name, service.Before?.Spec))
             .Where(mount => CopiesOf(mount).TrueForAll(copy => copy.IsOnlyHere()))
-            .Select(mount => FindRisk(service.After, mount) ?? FindQuestion(service.After, mount))
+            .Select(mount => FindRisk(service.After, mount) ?? FindUntied(service.After, mount))
             .OfType<ChangeFinding>();
 
     private ChangeFinding? FindRisk(ServiceSpec spec, UntiedMount mount)
@@ -63,7 +63,7 @@ internal sealed class UntiedChecks(StackChange stack, ChangeFacts facts)
     }
 
     // A database that has no files yet will write some, and nobody asks again before it moves.
-    private ChangeFinding? FindQuestion(ServiceSpec spec, UntiedMount mount)
+    private ChangeFinding? FindUntied(ServiceSpec spec, UntiedMount mount)
     {
         var written = FindWritten(mount);
         if (!mount.IsDatabase && (written is null || State.Volumes[mount.Data.Volume].Copies.All(IsOfOtherStacks)))
@@ -105,6 +105,6 @@ internal sealed class UntiedChecks(StackChange stack, ChangeFacts facts)
             + FindingText.HostnameOf(State, earlier),
             $"those that it has written since then stay on {present.Hostname}")
         {
-            Stack = stack.Name, Service = service, NodeId = present.Id,
+            Stack = stack.Name, Service = service,
         }.Identify(present.Id);
 }

@@ -6,11 +6,9 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Checks;
 
-/// <summary>Asks before a volume is made anew whose name has backups.</summary>
+/// <summary>Names the backups of a removed volume when it is made anew.</summary>
 internal static class UnusedBackupChecks
 {
-    private const long WeekMs = 7 * 86_400_000L;
-
     public static IEnumerable<ChangeFinding> Of(StackChange stack)
     {
         var histories = new BackupHistories(stack.State);
@@ -19,27 +17,10 @@ internal static class UnusedBackupChecks
                let schedule = histories.FindUnused(volume)
                where schedule is not null
                select stack.Create(
-                   FindingKind.UnusedBackup, service.After.Name, volume,
-                   $"service {service.After.Name} would begin without the data of {MountedData.Describe(volume)}, "
+                   FindingKind.Volumes, service.After.Name, volume,
+                   $"service {service.After.Name} begins without the data of {MountedData.Describe(volume)}, "
                    + $"although the cluster has its backup {schedule.Record.Done.Name}",
-                   $"to get the data back, run `{Advise(schedule)}` afterwards").Identify("unused");
-    }
-
-    /// <summary>Returns null if the question is of another kind, or is no longer true. A volume that began empty
-    /// becomes the data of its service, so the question ends after a while.</summary>
-    public static Finding? FindOpen(ClusterState state, Service? service, OpenQuestion question, long nowMs)
-    {
-        if (question.Kind != FindingKind.UnusedBackup.Name || service is null || nowMs - question.AtMs >= WeekMs
-            || state.Volumes.GetValueOrDefault(question.Subject)?.Copies
-                .Any(copy => copy is { LeftBehind: false, RestoredRevision: 0 }) != true
-            || !NamesOf(service.Stack, service.Spec).Contains(question.Subject))
-            return null;
-        return new Finding
-        {
-            Problem = $"{service.Id} has begun without the data of {MountedData.Describe(question.Subject)}, which "
-                + "has earlier backups",
-            Remedy = $"if it needs that data, choose one from orc volume backup ls {question.Subject}",
-        };
+                   $"to get the data back, run `{Advise(schedule)}` afterwards");
     }
 
     // Other volumes of the stack may have newer data, so the advice names only this one.

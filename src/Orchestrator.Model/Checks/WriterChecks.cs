@@ -63,17 +63,7 @@ internal sealed class WriterChecks(
             return null;
         if (IsTwin(spec, other) || HasHadThisName(other))
             return FindingKind.SecondWriter;
-        return DataPaths.IsPath(data) && !IsOfOneRepository(data, other) ? FindingKind.SharedPath : null;
-    }
-
-    /// <summary>Returns a service of another stack that writes to this path of a service, too.</summary>
-    public static Service? FindSharer(ClusterState state, Service service, string path)
-    {
-        if (service.Spec.VolumeOverlap || !WrittenBy(service.Stack, service.Spec).Contains(path))
-            return null;
-        return state.Services.Values.FirstOrDefault(other => other.Stack != service.Stack
-            && other is { Removing: false, Run: null }
-            && WrittenBy(other.Stack, other.Spec).Any(data => Covers(data, path) || Covers(path, data)));
+        return DataPaths.IsPath(data) && !IsOfOneRepository(data, other) ? FindingKind.Volumes : null;
     }
 
     private bool IsOfOneRepository(string path, Service other) =>

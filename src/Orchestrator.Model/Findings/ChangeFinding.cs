@@ -6,16 +6,13 @@ namespace Orchestrator.Model.Findings;
 public sealed record ChangeFinding(
     FindingKind Kind, string Subject, string Problem, params IReadOnlyList<string> Remedies)
 {
-    /// <summary>The same consequence always has the same id. Only questions and risks have one.</summary>
+    /// <summary>The same consequence always has the same id. Only risks have one.</summary>
     public string Id { get; init; } = "";
 
     public string Stack { get; init; } = "";
 
     /// <summary>The name of the service in its stack, if the finding concerns a single one.</summary>
     public string Service { get; init; } = "";
-
-    /// <summary>The node that has the files, if the finding concerns a single one.</summary>
-    public string NodeId { get; init; } = "";
 
     public FindingWeight Weight => Kind.Weight;
 
@@ -27,12 +24,7 @@ public sealed record ChangeFinding(
     public string Describe()
     {
         var text = string.Join("; ", Remedies.Prepend(Problem));
-        return Weight switch
-        {
-            FindingWeight.Question => $"{text} (question: {Kind.Name})",
-            FindingWeight.Risk => $"{text} (risk: {Kind.Name})",
-            _ => text,
-        };
+        return Weight == FindingWeight.Risk ? $"{text} (risk: {Kind.Name})" : text;
     }
 
     /// <param name="way">Says how the author accepts the finding, such as "add --accept 0a1b2c3d".</param>

@@ -7,20 +7,18 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
 {
     private static readonly List<FindingKind> Known = [];
 
-    public static readonly FindingKind NewFiles = Note(
-        "new-files",
-        "A mount gets other files, and nothing has changed the old ones. The directory of a release is an example.");
-
     public static readonly FindingKind Outage = Note(
         "outage",
-        "A service leaves a network on which other stacks may call it. Or a drain, or a reboot of the only server, "
-        + "stops it.");
+        "A service leaves a network on which other stacks may call it. Or a drain, a move, or a reboot of the only "
+        + "server stops it.");
 
     public static readonly FindingKind StoppedImport = Note(
         "stopped-import", "The change stops a replica that writes data and was never healthy.");
 
-    public static readonly FindingKind StoppedStack = Note(
-        "stopped-stack", "An edit leaves the services of a stopped stack stopped.");
+    public static readonly FindingKind KeptServices = Note(
+        "kept-services",
+        "An apply keeps the services of inactive profiles, `orc compose up` those that the file lacks, and an edit "
+        + "leaves stopped ones stopped.");
 
     public static readonly FindingKind Routes = Note(
         "routes", "A route has trouble with its certificate or login.");
@@ -32,81 +30,50 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "images", "An image keeps its digest, comes from a node, or fits no node. Or its volumes change the rollout.");
 
     public static readonly FindingKind Volumes = Note(
-        "volumes", "A volume has no backups because of `driver_opts`, or has the files of another stack.");
+        "volumes",
+        "A volume is shared with another stack, gets its standby late, has no backups because of `driver_opts`, or is "
+        + "made anew beside old backups. Or `-v` removes it, and its files stay for a day.");
 
     public static readonly FindingKind DataMoves = Note(
         "data-moves", "Volumes follow their services to another node. The note names their size.");
 
-    public static readonly FindingKind Devices = Note(
-        "devices", "A service needs a device, and no constraint leads it to a node that has one.");
-
-    public static readonly FindingKind Standby = Note(
-        "standby", "A volume gets its standby late, or a service cannot use it.");
-
-    public static readonly FindingKind Isolation = Note(
-        "isolation", "No node offers the isolation of a service, or that isolation weakens a setting.");
+    public static readonly FindingKind Nodes = Note(
+        "nodes", "A service needs a device or an isolation that not each node has. Or that isolation weakens a setting.");
 
     public static readonly FindingKind ProjectFiles = Note(
-        "project-files", "Files of the project are not sent, or arrive later.");
+        "project-files",
+        "Files of the project are not sent, or arrive later. Or a mount gets the directory of another release.");
 
-    public static readonly FindingKind StoredValues = Note(
-        "stored-values", "An exported file replaces what the cluster has stored.");
+    public static readonly FindingKind Values = Note(
+        "values",
+        "An exported file replaces a stored value, a generated secret is rotated or takes its variable, or `orc "
+        + "migrate` empties the placeholder of a label.");
 
     public static readonly FindingKind Preview = Note(
         "preview", "A preview differs from its file, or is missing something of its parent.");
 
     public static readonly FindingKind Rollback = Note(
-        "rollback", "A rollback returns to a failed version, or keeps a secret or a protection.");
+        "rollback",
+        "A rollback returns to a failed version or to an earlier image with data, skips a job, or keeps a secret or a "
+        + "protection.");
 
     public static readonly FindingKind GitSource = Note(
         "git-source", "A Git source will replace the change.");
 
-    public static readonly FindingKind NewName = Note(
-        "new-name", "A project runs under another name already, so its new stack begins with empty volumes.");
+    public static readonly FindingKind Project = Note(
+        "project", "A project runs under another name already, or has come from another directory before.");
 
-    public static readonly FindingKind Orphans = Note(
-        "orphans", "An apply keeps the services of inactive profiles, or `orc compose up` those that the file lacks.");
+    public static readonly FindingKind OtherData = Risk(
+        "other-data", RiskKind.OtherData, "A mount gets other, older or empty data.");
 
-    public static readonly FindingKind MovedLabel = Note(
-        "moved-label", "After `orc migrate`, a placeholder for one of Docker's stack labels is empty.");
-
-    public static readonly FindingKind GeneratedSecret = Note(
-        "generated-secret", "A secret with `x-orc-generate` takes or ignores the value of its variable.");
-
-    public static readonly FindingKind SharedPath = Question(
-        "shared-path", RiskKind.SecondWriter,
-        "A service writes to a path to which a different service of another stack writes.");
-
-    public static readonly FindingKind OtherPassword = Question(
-        "other-password", RiskKind.OtherPassword,
-        "A generated secret gets another value, or a database with data gets a new generated secret.");
-
-    public static readonly FindingKind UnusedBackup = Question(
-        "unused-backup", RiskKind.OtherData,
-        "A volume begins empty, although the cluster has a backup of a removed volume of that name.");
-
-    public static readonly FindingKind UntiedData = Question(
+    public static readonly FindingKind UntiedData = Risk(
         "untied-data", RiskKind.OtherData,
         "`x-orc-shared` or `x-orc-ephemeral` lets a service start away from its files, or its removal leads back to "
         + "older ones.");
 
-    public static readonly FindingKind OtherDirectory = Question(
-        "other-directory", RiskKind.OtherProject,
-        "A similar file from another directory of the same name removes a service, or gives it another program.");
-
-    public static readonly FindingKind MovedVariable = Question(
-        "moved-variable", RiskKind.OtherData,
-        "`orc migrate` changes the name of the node in a variable of a global service or a plain container with data.");
-
-    public static readonly FindingKind MovedSocket = Question(
-        "moved-socket", RiskKind.OtherData, "After `orc migrate`, a mounted `docker.sock` shows fewer containers.");
-
-    public static readonly FindingKind RemovedVolume = Question(
-        "removed-volume", RiskKind.DeletedFiles,
-        "`orc compose down -v` or `rm -v` removes volumes. Their files stay for a day.");
-
-    public static readonly FindingKind OtherData = Risk(
-        "other-data", RiskKind.OtherData, "A mount gets other, older or empty data.");
+    public static readonly FindingKind OtherPassword = Risk(
+        "other-password", RiskKind.OtherPassword,
+        "A generated secret gets another value, although a service with data keeps the old one.");
 
     public static readonly FindingKind SecondWriter = Risk(
         "second-writer", RiskKind.SecondWriter,
@@ -156,9 +123,17 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static readonly FindingKind OtherProject = Risk(
         "other-project", RiskKind.OtherProject, "Another project in a directory of the same name replaces a stack.");
 
+    public static readonly FindingKind OtherDirectory = Risk(
+        "other-directory", RiskKind.OtherProject,
+        "A similar file from another directory of the same name removes a service with data, or changes its program.");
+
     public static readonly FindingKind MovedName = Risk(
         "moved-name", RiskKind.OtherData,
-        "`orc migrate` changes the value of a placeholder in a service with data, which may then miss its files.");
+        "`orc migrate` changes the value of a placeholder in a service with data, which may then miss its files.",
+        "moved-variable");
+
+    public static readonly FindingKind MovedSocket = Risk(
+        "moved-socket", RiskKind.OtherData, "After `orc migrate`, a mounted `docker.sock` shows fewer containers.");
 
     public static readonly FindingKind LeftBehind = Risk(
         "left-behind", RiskKind.OtherData, "`orc migrate` leaves data that a container has outside of its volumes.");
@@ -194,13 +169,12 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
     public static IReadOnlyList<FindingKind> All => Known;
 
     /// <summary>The names of the kinds that this one has replaced. <c>--accept</c> takes them, too.</summary>
-    public IReadOnlyList<string> FormerNames { get; private init; } = [];
+    private IReadOnlyList<string> FormerNames { get; init; } = [];
+
+    public bool IsNamedIn(IEnumerable<string> accepted) => FormerNames.Append(Name).Intersect(accepted).Any();
 
     private static FindingKind Note(string name, string meaning) =>
         Add(new FindingKind(name, FindingWeight.Note, meaning));
-
-    private static FindingKind Question(string name, RiskKind reported, string meaning) =>
-        Add(new FindingKind(name, FindingWeight.Question, meaning, reported));
 
     private static FindingKind Risk(string name, RiskKind reported, string meaning, params string[] formerNames) =>
         Add(new FindingKind(name, FindingWeight.Risk, meaning, reported) { FormerNames = formerNames });

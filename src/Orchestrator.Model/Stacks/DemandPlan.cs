@@ -31,7 +31,7 @@ public sealed class DemandPlan(ClusterState before, ClusterState after, string p
         var notes = FindOwnLists().Concat(_services.Select(FindWeakerJob).OfType<string>())
             .Concat(Changed.SelectMany(service => IsolationFindings.Warnings(after, service)));
         var obstacles = Changed.Where(service => !service.Stopped).Select(FindObstacle).OfType<ChangeFinding>();
-        return ChangeFinding.NotesOf(FindingKind.Isolation, notes).Concat(obstacles.Take(1));
+        return ChangeFinding.NotesOf(FindingKind.Nodes, notes).Concat(obstacles.Take(1));
     }
 
     // The stack's own people cannot undo a demand, so it must not begin without any chance.

@@ -97,8 +97,7 @@ internal static class StackChanges
         Project = draft.Level >= FormatLevel.Fifth ? put.Project ?? (known ?? former)?.Project : null,
         RenamedTo = known?.RenamedTo ?? "", FormerNames = { StackRenames.NamesAfter(known, former) },
         DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
-        Questions = { (known ?? former)?.Questions ?? [] }, Holders = { put.Holders?.Data ?? known?.Holders ?? [] },
-        Pulled = { (known ?? former)?.Pulled ?? [] },
+        Holders = { put.Holders?.Data ?? known?.Holders ?? [] }, Pulled = { (known ?? former)?.Pulled ?? [] },
     };
 
     // Updates of images do not count for an apply, because it keeps their digests.

@@ -37,15 +37,13 @@ internal sealed partial class MoveFindings(MovingStack stack, IReadOnlyCollectio
             .Where(each => each.Services.Contains(service.Name)).ToList();
         if (words.Contains(SwarmNames.StackLabel) || words.Contains(SwarmNames.ImageLabel))
             yield return Create(
-                data.Count > 0 ? FindingKind.MovedName : FindingKind.MovedLabel, service, "label",
+                data.Count > 0 ? FindingKind.MovedName : FindingKind.Values, service, "label",
                 "its placeholder for a label com.docker.stack.* will be empty", WriteValue);
         if (data.Count == 0)
             yield break;
-        // Global services often put the node's name into a variable only in order to label their output.
-        var isLabel = service.Mode == ServiceMode.Global && !ChangesNode(PlaceholdersIn(container.Hostname), data);
         if (ChangesNode(words, data))
             yield return Create(
-                isLabel || !IsOfSwarm ? FindingKind.MovedVariable : FindingKind.MovedName, service, "node",
+                FindingKind.MovedName, service, "node",
                 "its placeholder for the node gets another value, and programs such as RabbitMQ then miss their data",
                 WriteValue);
         if (words.Contains(".Task.Slot") && MayChangeSlots(service, data))
@@ -74,7 +72,7 @@ internal sealed partial class MoveFindings(MovingStack stack, IReadOnlyCollectio
         {
             Stack = stack.Name, Service = service.Name,
         };
-        return kind.Weight == FindingWeight.Note ? finding : finding.Identify(detail);
+        return finding.Identify(detail);
     }
 
     [GeneratedRegex(@"\{\{[^{}]*\}\}")]

@@ -198,7 +198,7 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
             var plan = await PlanAsync(stack, files, cancellation);
             // The containers have shared these files in Docker, and have had these values there. The move has copied
             // each volume with files.
-            request.Accept.Add([FindingKind.SharedPath.Name, FindingKind.MissingVolume.Name]);
+            request.Accept.Add(FindingKind.MissingVolume.Name);
             request.Accept.Add(plan.Risks
                 .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText or RiskKind.UnsetVariable)
                 .Select(risk => risk.Id));

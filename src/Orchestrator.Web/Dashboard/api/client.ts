@@ -1,5 +1,5 @@
 import { createParser } from "eventsource-parser";
-import { asPerson, Risky, withConsent } from "./risks";
+import { Risky, withConsent } from "./risks";
 import { endSession, tokenStore } from "./session";
 import type { AnswerOf, Method, RequestOf } from "./types";
 
@@ -63,7 +63,7 @@ async function post(method: Method, request: unknown, signal?: AbortSignal): Pro
   const isPublic = method.startsWith("Auth/") && method !== "Auth/WhoAmI" && method !== "Auth/LogOut";
   const token = isPublic ? "" : tokenStore.value;
   const headers = { "content-type": "application/json", ...(token && { authorization: `Bearer ${token}` }) };
-  const body = JSON.stringify(asPerson(method, request));
+  const body = JSON.stringify(request);
   const response = await fetch(`v1/${method}`, { method: "POST", headers, body, signal });
   const shiftMs = Date.parse(response.headers.get("date") ?? "") - Date.now();
   clockShiftMs = Math.abs(shiftMs) > 5000 ? shiftMs : 0;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { asPerson, Risky, riskStore, withConsent } from "./risks";
+import { Risky, riskStore, withConsent } from "./risks";
 
 async function callWithAnswer(accepts: boolean, sent: object[]): Promise<string> {
   const result = withConsent({ stack: "shop" }, async (request) => {
@@ -19,11 +19,6 @@ test("a call is repeated with the risks that the user has accepted", async () =>
 
   assert.equal(await callWithAnswer(true, sent), "applied");
   assert.deepEqual(sent[1], { stack: "shop", accept: ["0a1b2c3d"] });
-});
-
-test("only a change says that a person answers questions", () => {
-  assert.deepEqual(asPerson("Api/UpdateNode", { node: "a" }), { node: "a", asks: true });
-  assert.deepEqual(asPerson("Api/ListNodes", {}), {});
 });
 
 test("a declined risk changes nothing", async () => {

@@ -1,20 +1,4 @@
 import { Store } from "./Store";
-import type { Method } from "./types";
-
-const methodsWithQuestions: Method[] = [
-  "Api/ApplyCompose",
-  "Api/RevertStack",
-  "Api/SteerRollout",
-  "Api/ScaleService",
-  "Api/UpdateNode",
-  "Api/MoveVolume",
-  "Api/UpdatePolicy",
-];
-
-/** Tells the cluster that a person can answer its questions. It would let a script go on. */
-export function asPerson(method: Method, request: unknown): unknown {
-  return methodsWithQuestions.includes(method) ? { ...(request as object), asks: true } : request;
-}
 
 /** The cluster has refused a change until a person accepts these risks. */
 export class Risky extends Error {

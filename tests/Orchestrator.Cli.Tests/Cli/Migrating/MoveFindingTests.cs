@@ -16,7 +16,7 @@ public sealed class MoveFindingTests
     [InlineData("{{ .Node.ID }}", "/srv/queue", "moved-name")]
     [InlineData("{{.Node.Hostname}}", "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", "moved-name")]
     [InlineData(Label, "shop_data", "moved-name")]
-    [InlineData(Label, null, "moved-label")]
+    [InlineData(Label, null, "values")]
     [InlineData("{{.Node.Hostname}}-{{.Task.Slot}}", null, "")]
     [InlineData("{{.Task.Slot}}", "shop_data", "")]
     [InlineData("{{.Service.Name}}", "shop_data", "")]
@@ -36,9 +36,9 @@ public sealed class MoveFindingTests
 
     [Theory]
     [InlineData("NODE={{.Node.Hostname}}", "Replicated", "moved-name")]
-    [InlineData("NODE={{.Node.Hostname}}", "Global", "moved-variable")]
+    [InlineData("NODE={{.Node.Hostname}}", "Global", "moved-name")]
     [InlineData("ID={{.Task.Slot}}", "Replicated", "moved-name")]
-    public void A_variable_counts_too_but_only_asks_for_a_global_service(string variable, string mode, string kinds)
+    public void A_variable_counts_too(string variable, string mode, string kinds)
     {
         var scene = new DockerScene();
         var spec = scene.AddService("one", "two")["Spec"]!;
@@ -50,18 +50,17 @@ public sealed class MoveFindingTests
     }
 
     [Fact]
-    public void A_mounted_socket_stops_no_script() =>
-        Assert.Equal(FindingWeight.Question, FindingKind.MovedSocket.Weight);
+    public void A_mounted_socket_stops_a_script() => Assert.Equal(FindingWeight.Risk, FindingKind.MovedSocket.Weight);
 
     [Fact]
-    public void A_plain_container_only_asks_because_Docker_has_not_expanded_its_variable()
+    public void A_plain_container_counts_too()
     {
         var scene = new DockerScene();
         var container = scene.AddProject("services: {web: {image: app, environment: ['A={{.Node.ID}}'], "
             + "volumes: ['data:/data']}}\nvolumes: {data: {}}", "shop_data:/data");
         container["Config"]!["Env"] = new JsonArray("A={{.Node.ID}}");
 
-        Assert.Equal("moved-variable", FindKinds(scene, isOfSwarm: false));
+        Assert.Equal("moved-name", FindKinds(scene, isOfSwarm: false));
     }
 
     private static string FindKinds(DockerScene scene, bool isOfSwarm = true)

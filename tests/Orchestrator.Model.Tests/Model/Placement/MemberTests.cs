@@ -48,7 +48,7 @@ public sealed class MemberTests
         _shop.Apply(Etcd());
 
         Assert.Equal(3, Etcd().Select(spec => NodeOf(spec.Name)).Distinct().Count());
-        Assert.Empty(_shop.Questions);
+        Assert.Empty(_shop.Reminders);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class MemberTests
         _shop.Cluster.Drain("c", Availability.Active);
 
         Assert.Equal(3, Etcd().Sum(spec => _shop.Cluster.Running($"shop/{spec.Name}")));
-        Assert.Equal("members-on-one-node", Assert.Single(_shop.Questions).Subject);
+        Assert.Equal("members-on-one-node", Assert.Single(_shop.Reminders).Subject);
     }
 
     [Theory, InlineData("next", "next next next"), InlineData("bad", "bad etcd etcd"), InlineData("", "etcd etcd etcd")]

@@ -98,15 +98,10 @@ public sealed class RestorePlanTests
 
         var finding = Assert.Single(_cluster.Risky.DoAsScript(put));
 
-        Assert.Equal("unused-backup", finding.Kind.Name);
+        Assert.Equal("volumes", finding.Kind.Name);
         Assert.Contains("`orc volume backup restore shop_rows shop_rows.backup --stop`", finding.Describe());
-        Assert.Equal("unused-backup", Assert.Single(_cluster.Risky.Questions).Subject);
         Assert.Empty(_cluster.Risky.Find(put));
         Assert.Contains("backups of shop_rows@a", Assert.Single(Describe(Plan("shop", replaces: false)).Warnings));
-        var hold = new HoldVolume { Name = "shop_rows", NodeId = node, Reason = "is being restored", Stop = true };
-        _cluster.Risky.Do(new Operation { HoldVolume = hold });
-        _cluster.Risky.Do(new Operation { PutVolume = new() { Name = "shop_rows", NodeId = node, Arrival = "x" } });
-        Assert.Empty(_cluster.Risky.Questions);
     }
 
     [Fact]

@@ -11,7 +11,6 @@ namespace Orchestrator.Tests.Model.Risks;
 public sealed class AdvisedKeyTests
 {
     private const string Postgres = "/var/lib/postgresql/data", Uploads = "/uploads";
-    private const long MonthMs = 30 * 86_400_000L;
 
     private readonly RiskyCluster _shop = new RiskyCluster("a", "b");
 
@@ -82,8 +81,8 @@ public sealed class AdvisedKeyTests
         Assert.Empty(_shop.Find(_shop.Put("shop", Shared(Uploads))));
     }
 
-    [Theory, InlineData(Postgres, 1), InlineData(Uploads, 0)]
-    public void An_ephemeral_volume_is_asked_once_and_only_that_of_a_database_stays_open(string target, int later)
+    [Theory, InlineData(Postgres), InlineData(Uploads)]
+    public void A_volume_with_files_that_becomes_ephemeral_stops_a_script_once(string target)
     {
         _shop.Apply(Named(target));
 
@@ -91,11 +90,7 @@ public sealed class AdvisedKeyTests
 
         Assert.Equal(FindingKind.UntiedData, Assert.Single(findings).Kind);
         Assert.Empty(_shop.DoAsScript(_shop.Put("shop", Ephemeral(target).With(db => db.Container.Image += ".1"))));
-        Assert.StartsWith("shop/db may start without its files", Assert.Single(_shop.Questions).Problem);
-        _shop.Cluster.Skip(MonthMs);
-        Assert.Equal(later, _shop.Questions.Count);
         Assert.Empty(_shop.DoAsScript(_shop.Put("shop", Named(target))));
-        Assert.Empty(_shop.Questions);
     }
 
     [Fact]
@@ -112,7 +107,6 @@ public sealed class AdvisedKeyTests
 
         Assert.EndsWith($"would return to its earlier files in volume shop_data on {home}", finding.Problem);
         Assert.Equal(home, Home);
-        Assert.StartsWith("shop/db has returned to its earlier files", Assert.Single(_shop.Questions).Problem);
     }
 
     [Theory, InlineData(Postgres, false), InlineData(Uploads, true)]

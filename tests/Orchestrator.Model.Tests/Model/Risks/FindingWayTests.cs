@@ -42,6 +42,6 @@ public sealed class FindingWayTests
         var undo = new SteerRollout { ServiceId = "shop/db", Verb = RolloutVerb.RolloutUndo };
 
         var kinds = _shop.Find(new Operation { SteerRollout = undo }).Select(finding => finding.Kind);
-        Assert.Equal([FindingKind.Volumes, FindingKind.EarlierProgram], kinds);
+        Assert.Equal([FindingKind.Volumes, FindingKind.Rollback], kinds);
     }
 }

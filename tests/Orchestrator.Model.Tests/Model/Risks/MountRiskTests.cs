@@ -99,8 +99,8 @@ public sealed class MountRiskTests
     }
 
     [Theory]
-    [InlineData("path", "other path", "new-files")]
-    [InlineData("volume", "other volume", "new-files")]
+    [InlineData("path", "other path", "project-files")]
+    [InlineData("volume", "other volume", "project-files")]
     [InlineData("database", "other database", "other-data")]
     public void Files_that_nothing_has_changed_are_no_data(string before, string after, string kind)
     {

@@ -16,8 +16,8 @@ public sealed class ProjectRiskTests
     [Theory]
     [InlineData("/shop", "/shop", "wiki:php db:postgres", "")]
     [InlineData("/shop", "/wiki", "wiki:php db:postgres", "other-project")]
-    [InlineData("/shop", "/wiki", "web:php db:postgres", "other-directory")]
-    [InlineData("/1/shop", "/2/shop", "db:postgres", "other-directory")]
+    [InlineData("/shop", "/wiki", "web:php db:postgres", "project")]
+    [InlineData("/1/shop", "/2/shop", "db:postgres", "project")]
     [InlineData("/1/shop", "/2/shop", "web:nginx:2 db:postgres cache:redis", "")]
     [InlineData(Clone, "/ci c1 forge/fork docker", "api:go", "")]
     [InlineData(Clone, "/ci  forge/shop docker", "api:go", "")]
@@ -33,15 +33,29 @@ public sealed class ProjectRiskTests
     }
 
     [Theory]
-    [InlineData("web:nginx:2", "other-directory"), InlineData("web:nginx db:postgres queue:redis", "other-directory")]
+    [InlineData("web:nginx:2", "project"), InlineData("web:nginx db:postgres queue:redis", "project")]
     [InlineData("web:php db:postgres queue:redis", "other-project")]
-    public void A_release_that_keeps_most_services_is_a_question_whatever_its_variables_are(string next, string kind)
+    public void A_release_that_keeps_most_services_is_a_note_whatever_its_variables_are(string next, string kind)
     {
         _cluster.Do(Put("/41/shop", $"{Both} mailer:postfix"));
         var put = Put("/42/shop", next);
         put.PutStack.Spec.Services[0].Container.Environment["RELEASE"] = "42";
 
         Assert.Equal(kind, KindsOf(put));
+    }
+
+    [Theory, InlineData("web:nginx", "other-directory"), InlineData("web:php db:postgres", "project")]
+    public void Another_directory_stops_a_script_only_for_a_service_with_data(string next, string kind)
+    {
+        Operation WithData(Operation put)
+        {
+            put.PutStack.Spec.Services.FirstOrDefault(spec => spec.Name == "db")?.Mount("rows");
+            put.PutStack.Spec = put.PutStack.Spec.WithItsVolumes();
+            return put;
+        }
+        _cluster.Do(WithData(Put("/41/shop", Both)));
+
+        Assert.Equal(kind, KindsOf(WithData(Put("/42/shop", next))));
     }
 
     [Fact]
@@ -53,7 +67,7 @@ public sealed class ProjectRiskTests
         Assert.Equal("", KindsOf(Put("/wiki", "wiki:php")));
     }
 
-    [Theory, InlineData("/shop", "new-name"), InlineData("/other", "")]
+    [Theory, InlineData("/shop", "project"), InlineData("/other", "")]
     public void A_known_project_under_a_new_name_hears_of_the_rename(string directory, string kind)
     {
         _cluster.Do(From("/shop", _cluster.Put("shop", Db(Volume("data")))));
@@ -63,8 +77,8 @@ public sealed class ProjectRiskTests
 
     [Theory]
     [InlineData("compose.yaml", "compose.yaml", "other-data"), InlineData(null, "compose.yaml", "other-data")]
-    [InlineData("compose.yaml", "", "new-name"), InlineData("", "compose.yaml", "new-name")]
-    [InlineData("prod.yaml", "staging.yaml", "new-name")]
+    [InlineData("compose.yaml", "", "project"), InlineData("", "compose.yaml", "project")]
+    [InlineData("prod.yaml", "staging.yaml", "project")]
     public void A_changed_name_stops_a_script_but_a_second_copy_does_not(string? before, string now, string kind)
     {
         var first = From("/shop", _cluster.Put("shop", Db(Volume("data"))));

@@ -5,7 +5,7 @@ using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Tests.Model.Risks;
 
-/// <summary>A cluster that lists the questions and risks of each change, and then makes it in any case.</summary>
+/// <summary>A cluster that lists the risks of each change, and then makes it in any case.</summary>
 internal sealed class RiskyCluster
 {
     public RiskyCluster(params IEnumerable<string> nodes)
@@ -53,13 +53,13 @@ internal sealed class RiskyCluster
         return risks;
     }
 
-    public List<Finding> Questions => [.. OpenQuestions.Of(Cluster.State, Cluster.NowMs)];
+    public List<Finding> Reminders => [.. Orchestrator.Model.Doctor.Reminders.OfData(Cluster.State)];
 
-    /// <summary>Makes a change with the record of its questions, as the leader does.</summary>
-    public IReadOnlyList<ChangeFinding> DoAsScript(Operation operation, bool accepts = false)
+    /// <summary>Makes a change, and returns its notes, too.</summary>
+    public IReadOnlyList<ChangeFinding> DoAsScript(Operation operation)
     {
         var findings = Find(operation);
-        Do([operation, .. OpenQuestions.Record(Cluster.State, findings, _ => accepts, Cluster.NowMs)]);
+        Do(operation);
         return findings;
     }
 

@@ -1,28 +1,24 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Findings;
 using Xunit;
 using static Orchestrator.Tests.Model.Risks.RiskyCluster;
 
 namespace Orchestrator.Tests.Model.Risks;
 
-/// <summary>A change that leaves all files is only a question, which stays visible while it is true.</summary>
-public sealed class OpenQuestionTests
+/// <summary>Two stacks may mean to share a path, unless both have the same service.</summary>
+public sealed class SharedPathTests
 {
     private readonly RiskyCluster _shop = new RiskyCluster("a", "b");
 
     [Fact]
-    public void A_path_of_two_programs_is_shown_until_the_file_shares_it()
+    public void A_path_of_two_programs_is_a_note()
     {
         var player = Db(Path("/srv/media"), "player", "jellyfin");
         _shop.Apply(Db(Path("/srv/media"), "fetcher", "sonarr"));
 
-        Assert.Equal(FindingKind.SharedPath, Assert.Single(_shop.DoAsScript(_shop.Put("play", player))).Kind);
-        _shop.Do(_shop.Put("play", player.With(spec => spec.Container.Image = "jellyfin:2")));
-        Assert.StartsWith("play/player and shop/fetcher both write", Assert.Single(_shop.Questions).Problem);
+        var note = Assert.Single(_shop.Find(_shop.Put("play", player)));
 
-        _shop.Do(_shop.Put("play", player.With(spec => spec.VolumeOverlap = true)));
-        Assert.Empty(_shop.Questions);
+        Assert.Equal((FindingWeight.Note, ""), (note.Weight, note.Id));
     }
 
     [Fact]
@@ -34,11 +30,12 @@ public sealed class OpenQuestionTests
     }
 
     [Fact]
-    public void An_entry_below_the_sixth_level_stores_no_question()
+    public void A_stored_entry_with_questions_replays()
     {
-        var cluster = new FakeCluster();
-        cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Fifth } });
+        _shop.Apply(Db(Path("/srv/db")));
+        // The stack "shop", and one added question with the id "q".
+        var note = NoteQuestions.Parser.ParseFrom(Convert.FromHexString("0a0473686f7012030a0171"));
 
-        Assert.NotNull(cluster.Propose(new Operation { NoteQuestions = new NoteQuestions() }).Refusal);
+        Assert.Null(_shop.Cluster.Propose(new Operation { NoteQuestions = note }).Refusal);
     }
 }

@@ -42,7 +42,7 @@ public sealed class CommonVolumeTests
         _shop.Apply(Three(kind));
 
         Assert.Equal(3, Nodes);
-        Assert.Empty(_shop.Questions);
+        Assert.Empty(_shop.Reminders);
     }
 
     [Theory, InlineData(Delivery.WritableFile, false), InlineData(Delivery.WritableDirectory, true)]
@@ -66,7 +66,7 @@ public sealed class CommonVolumeTests
         _shop.Cluster.Settle(60_000);
 
         Assert.Equal(homes, _shop.Cluster.Live("db").ToDictionary(replica => replica.Slot, replica => replica.NodeId));
-        Assert.EndsWith("the path /srv/files, which is on a, b, c", Assert.Single(_shop.Questions).Problem);
+        Assert.EndsWith("the path /srv/files, which is on a, b, c", Assert.Single(_shop.Reminders).Problem);
     }
 
     [Fact]
