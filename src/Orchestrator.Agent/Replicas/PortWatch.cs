@@ -21,7 +21,9 @@ internal sealed class PortWatch(
     private long? Look(HashSet<int> named, long ageMs)
     {
         var (open, nowMs) = (machine.ListOpenPorts(replica.ReplicaId), time.GetUtcNow().ToUnixTimeMilliseconds());
-        _listensSinceMs ??= PortReports.HasBegun(replica.Spec, replica.AwaitedPorts, open ?? []) ? ageMs : null;
+        var hasBegun = named.Count > 0 ? PortReports.HasBegun(replica.Spec, replica.AwaitedPorts, open ?? [])
+            : PortReports.HasBegunWithin(replica, open ?? [], ageMs);
+        _listensSinceMs ??= hasBegun ? ageMs : null;
         var listeningMs = ageMs - (_listensSinceMs ?? ageMs);
         var observed = update(known => PortReports.After(known, named, open, ageMs, nowMs, listeningMs));
         return open is null || observed.State != ReplicaState.Running ? null

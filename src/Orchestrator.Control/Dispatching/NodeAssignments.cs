@@ -262,6 +262,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         SharedPaths = { VolumeNames.SharedBy(state, replica) },
         SupersededVolumes = { SupersededCopies.Of(state, replica) },
         AwaitedPorts = { AwaitedPorts.Of(state, replica) },
+        PortsMayDiffer = AwaitedPorts.MayDiffer(state, replica),
         AwaitsClient = state.Services.GetValueOrDefault(replica.ServiceId)?.Run?.Attached == true,
         ProjectHome = state.Stacks.GetValueOrDefault(replica.Stack)?.Project?.Home ?? "",
     };

@@ -4,7 +4,8 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Endpoints;
 
 /// <summary>Finds the ports on which a new replica must listen before it gets traffic. They belong to those entries
-/// at which its own version or the one before it has listened.</summary>
+/// at which its own version or the one before it has listened. A service without entries awaits all ports of
+/// its earlier replicas, while one of those can take its calls.</summary>
 public static class AwaitedPorts
 {
     // The replicas of a version behave alike, and a service may have thousands.
@@ -16,8 +17,10 @@ public static class AwaitedPorts
             return [];
         var spec = service.SpecOf(replica);
         var own = EntryPorts.TcpOf(spec);
-        if (own.Count == 0 || HasSidecar(state, service))
+        if (HasSidecar(state, service))
             return [];
+        if (own.Count == 0)
+            return OfInnerPorts(state, service, replica);
         var awaited =
             from version in FindWitnesses(state, service, replica).GroupBy(witness => witness.SpecRevision)
             let open = version.SelectMany(witness => witness.Observed.OpenPorts).ToHashSet()
@@ -26,6 +29,28 @@ public static class AwaitedPorts
             where open.Contains(entry.Second)
             select entry.First;
         return [.. awaited.Distinct().Order().Take(PortReports.MaxPorts)];
+    }
+
+    /// <summary>Returns whether the replica may open a new port in place of the awaited ones. Its callers can have got
+    /// that port only if the release has changed another service, too.</summary>
+    public static bool MayDiffer(ClusterState state, Replica replica) =>
+        replica.State() < ReplicaState.Running && !replica.Spec.HasEntries()
+        && state.Stacks.GetValueOrDefault(replica.Stack)?.Spec.Services.Any(other => other.Name != replica.Service
+            && state.Services.GetValueOrDefault(ServiceIds.Of(replica.Stack, other.Name))?.SpecRevision
+                >= replica.SpecRevision) == true;
+
+    private static List<int> OfInnerPorts(ClusterState state, Service service, Replica replica)
+    {
+        if (service.Spec.Update?.Order != RolloutOrder.StartFirst || service.Spec.NetworkMode.Length > 0)
+            return [];
+        var serving = state.ReplicasOf(service.Id).All.Take(MaxWitnesses)
+            .Where(other => other.IsServing() && other.Desired == DesiredState.DesiredRunning).ToList();
+        // A version that has served knows its own ports, and a rollback must not await those of a failed one.
+        var own = state.ReplicasOf(service.Id).All.Take(MaxWitnesses)
+            .Where(other => other.SpecRevision == replica.SpecRevision).ToList();
+        var witnesses = service.WasGoodBefore() || serving.Exists(own.Contains) ? own : serving;
+        var ports = InnerPorts.Among(witnesses.SelectMany(other => other.Observed?.OpenPorts ?? []));
+        return serving.Count == 0 ? [] : [.. ports.Distinct().Order().Take(PortReports.MaxPorts)];
     }
 
     // The clients of a waking service wait by themselves. The node's kernel does not see the sockets of a sandbox.

@@ -12,7 +12,7 @@ public static class PortReports
 
     public const int MaxPorts = 64;
 
-    private const long MinPauseMs = 50, MaxPauseMs = 30_000;
+    private const long MinPauseMs = 50, MaxPauseMs = 30_000, SlowStartMs = 600_000;
 
     // The pause between two looks is this part of the replica's age.
     private const int PartWhileLacking = 20, PartOtherwise = 2;
@@ -50,6 +50,12 @@ public static class PortReports
         return (routed.Count > 0 ? routed : EntryPorts.TcpOf(spec)).Exists(open.Contains);
     }
 
+    /// <summary>The same for a service without entries. Nothing tells its main port, so it gets longer for all.
+    /// </summary>
+    public static bool HasBegunWithin(Assignment replica, IReadOnlyCollection<int> open, long ageMs) =>
+        open.Intersect(replica.AwaitedPorts).Any() ? ageMs >= StartMs / 2
+            : replica.PortsMayDiffer && InnerPorts.Among(open).Any();
+
     /// <summary>Returns whether a running replica lacks nothing but ports.</summary>
     public static bool IsWaiting(Replica replica) =>
         replica.Observed is { State: ReplicaState.Running, NotReady: true, MissingPorts.Count: > 0 };
@@ -58,15 +64,16 @@ public static class PortReports
     /// that these had too, as for metrics, says nothing about a program that still starts.</summary>
     public static int? FindStrayPort(Replica waiting, IEnumerable<Replica> earlier) =>
         IsWaiting(waiting) && earlier.SelectMany(old => old.Observed?.OpenPorts ?? []).ToList() is [_, ..] known
-            ? waiting.Observed.OpenPorts.Except(known).Except(EntryPorts.TcpOf(waiting.Spec)).Cast<int?>().Min() : null;
+            ? InnerPorts.Among(waiting.Observed.OpenPorts).Except(known).Except(EntryPorts.TcpOf(waiting.Spec))
+                .Cast<int?>().Min() : null;
 
     /// <summary>Returns the time until the next look, or null if none is needed. The first minute counts for all ports,
-    /// because a later edit may add an entry without a new replica.</summary>
+    /// because a later edit may add an entry without a new replica. The first port may take longer.</summary>
     public static long? PauseMs(Observed known, IReadOnlyCollection<int> named, long ageMs)
     {
         var isLacking = known.MissingPorts.Count > 0
             || (known.OpenPorts.Count < MaxPorts && named.Except(known.OpenPorts).Any());
-        if (!isLacking && ageMs >= StartMs)
+        if (!isLacking && ageMs >= (known.OpenPorts.Count > 0 ? StartMs : SlowStartMs))
             return null;
         return Math.Clamp(ageMs / (isLacking ? PartWhileLacking : PartOtherwise), MinPauseMs, MaxPauseMs);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Services;
@@ -462,9 +463,11 @@ internal sealed partial class ServiceRound(
     }
 
     // The new replica cannot start before the old one stops (start-first) if both would write to the same files.
+    // Without a written order, a program that nobody can call does not run twice.
     private bool MayStartBeside(Replica old) =>
         service.PolicyOfRollout().Order == RolloutOrder.StartFirst && !service.Spec.IsFenced() && !old.Spec.HasLease
-        && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec) && !ReturnsFromStopFirst;
+        && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec) && !ReturnsFromStopFirst
+        && (!OrderGivesWay || InnerPorts.MayBeCalled(old, service.Spec));
 
     private Replica? KeepBest(SlotView view, IEnumerable<Replica> alike)
     {

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 using static Orchestrator.Model.Specs.DefaultKeys;
@@ -16,7 +17,8 @@ public static class RecommendedDefaults
     [
         new Row(Update, Order, "start-first", MayStartFirst, spec => spec.Update.Order = RolloutOrder.StartFirst),
         new Row(
-            Update, Parallelism, "25%", (stack, spec) => StartsFirst(stack, spec) && !HasPace(spec.Update),
+            Update, Parallelism, "25%",
+            (stack, spec) => StartsFirst(stack, spec) && spec.HasEntries() && !HasPace(spec.Update),
             spec => spec.Update.ParallelismPercent = Quarter),
         new Row(
             Update, FailureKey, "rollback",
@@ -27,7 +29,8 @@ public static class RecommendedDefaults
             spec => spec.Rollback.Order = RolloutOrder.StartFirst),
         new Row(
             Rollback, Parallelism, "25%",
-            (stack, spec) => StartsFirst(stack, spec) && !StopsFirst(spec.Rollback) && !HasPace(spec.Rollback),
+            (stack, spec) => StartsFirst(stack, spec) && spec.HasEntries() && !StopsFirst(spec.Rollback)
+                && !HasPace(spec.Rollback),
             spec => spec.Rollback.ParallelismPercent = Quarter),
         new Row(
             "", Drain, "30s", (stack, spec) => StartsFirst(stack, spec) && spec.DrainMs == 0,
@@ -79,12 +82,16 @@ public static class RecommendedDefaults
     {
         var wasFilled = stored.Defaults == Recommended || stored.Services.Any(spec => spec.HasDefaults());
         return stored.Services.Where(spec => spec.Container is not null && !spec.HasDefaults()
-            && (spec.Update is null || !wasFilled) && MayStartFirst(stored, spec));
+            && (spec.Update is null || !wasFilled) && spec.HasEntries() && MayStartFirst(stored, spec));
     }
 
     /// <summary>Lists the defaults of a spec, such as "update_config.order: start-first".</summary>
     public static IReadOnlyList<string> Describe(ServiceSpec spec) =>
-        [.. Table.Where(row => row.IsDefaultIn(spec)).Select(row => $"{row.Path}: {row.Value}")];
+    [
+        .. from row in Table
+           where row.IsDefaultIn(spec)
+           select $"{row.Path}: {row.Value}{(row.Key == Order && !spec.HasEntries() ? ", if it listens" : "")}",
+    ];
 
     private static bool MayStartFirst(StackSpec stack, ServiceSpec spec) =>
         StopsFirst(spec.Update) && MayOverlap(stack, spec);
@@ -98,11 +105,8 @@ public static class RecommendedDefaults
     private static bool HasPace(RolloutPolicy? policy) =>
         policy is { HasParallelism: true } or { ParallelismPercent: > 0 };
 
-    private static bool MayOverlap(StackSpec stack, ServiceSpec spec) => HasClients(spec) && !MayBeJob(stack, spec)
+    private static bool MayOverlap(StackSpec stack, ServiceSpec spec) => !MayBeJob(stack, spec)
         && !spec.IsFenced() && !NeedsOwnFiles(spec) && !NeedsNode(spec) && !HasPartner(stack, spec);
-
-    private static bool HasClients(ServiceSpec spec) =>
-        spec.Http.Count > 0 || spec.Ports.Any(port => port is { Mode: PortMode.Ingress, Published: not 0 });
 
     // A network file system allows two writers, but only a second replica shows that the program does.
     private static bool NeedsOwnFiles(ServiceSpec spec) =>

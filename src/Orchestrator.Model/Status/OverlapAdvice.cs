@@ -1,3 +1,4 @@
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Status;
@@ -13,7 +14,8 @@ internal static class OverlapAdvice
     public static bool Suits(Service service, IEnumerable<Replica> replicas) =>
         service.IsUnderWay() && !service.IsRollback() && service.Spec.Update.IsDefault(DefaultKeys.Order)
         && replicas.Where(replica => replica.ServiceId == service.Id).GroupBy(replica => replica.Slot).Any(slot =>
-            slot.Any(old => old.SpecRevision != service.SpecRevision && Runs(old))
+            slot.Any(old => old.SpecRevision != service.SpecRevision && Runs(old)
+                && InnerPorts.MayBeCalled(old, service.Spec))
             && slot.Any(next => next.SpecRevision == service.SpecRevision && HasRunInVain(next)));
 
     public static string AddTo(string reason, Service service) =>

@@ -25,7 +25,7 @@ public sealed class RecommendedDefaultTests
     [InlineData("ports: [{published: 80, target: 80, mode: host}]", Rollback)]
     [InlineData("ports: ['80:80'], devices: [/dev/ttyUSB0]", Rollback)]
     [InlineData("ports: ['80:80'], x-orc-identity: stable", Rollback)]
-    [InlineData("init: true", Rollback)]
+    [InlineData("init: true", $"update_config.order {Rollback} rollback_config.order x-orc-drain")]
     [InlineData("volumes: ['data:/d'], x-orc-identity: stable", $"{Rollback} x-orc-fence-after")]
     [InlineData("volumes: ['data:/d'], x-orc-identity: stable, x-orc-fence-after: 20s", Rollback)]
     [InlineData("volumes: ['nfs:/d'], x-orc-identity: stable", Rollback)]
