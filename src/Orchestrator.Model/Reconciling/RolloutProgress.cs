@@ -92,10 +92,11 @@ internal sealed class RolloutProgress
     /// <summary>Rolls the service back if its version has failed, and then reconciles the earlier version.</summary>
     public bool TryRollBack()
     {
-        if (!IsJudged || !(IsHalted || IsLate) || !WantsRollback
+        var late = IsJudged ? null : LateCrashes.Find(_round.State, _service, _round.NowMs);
+        if ((late is null && !(IsJudged && (IsHalted || IsLate) && WantsRollback))
             || WayBack.Plan(_round.State, _service) is not { } way || FindObstacle(way) is not null)
             return false;
-        var earlier = _round.RollBack(way, string.Join("; ", way.Notes.Prepend(Reason(_troubled))));
+        var earlier = _round.RollBack(way, string.Join("; ", way.Notes.Prepend(late ?? Reason(_troubled))));
         Reconciler.ReconcileService(_round, earlier, isRolledBack: true);
         return true;
     }
