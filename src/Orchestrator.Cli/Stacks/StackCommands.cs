@@ -52,7 +52,7 @@ internal static class StackCommands
         foreach (var change in apply.Changes)
             yield return change;
         if (apply.Rollback)
-            yield return "(rollback)";
+            yield return apply.Failure is { } failure ? $"(rollback, because {failure.Reason})" : "(rollback)";
         if (apply.Failed)
             yield return "(failed)";
     }

@@ -61,8 +61,12 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
     public bool AcceptsStale { get; init; }
 
     /// <summary>The name in audit records. It is empty for a stranger.</summary>
-    public string Name => Login is not null ? AccountRecords.NameOf(Login)
-        : Role is { } role ? $"{(role == Transport.Role.Admin ? "context" : role.Name())}:{Id}" : "";
+    public string Name
+    {
+        get => field ?? (Login is not null ? AccountRecords.NameOf(Login)
+            : Role is { } role ? $"{(role == Transport.Role.Admin ? "context" : role.Name())}:{Id}" : "");
+        init;
+    }
 
     /// <summary>Returns the record by which <see cref="Maker"/> later finds the caller's rights.</summary>
     public Login AsMaker(ClusterState state)

@@ -6,6 +6,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Sources;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Updates;
 using Orchestrator.Execution;
@@ -40,6 +41,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         .. StateChecks.Of(state, NowMs, secret => work.Key()?.Open(secret)),
         .. work.Get<SourceWork>().AddFindings(state, WorkloadChecks.Of(state, NowMs), NowMs),
         .. Troubles(state, work), .. work.Get<UpdateLoop>().Findings(state),
+        .. work.Get<ReleaseRollbacks>().Findings,
         .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
         .. work.Get<CertificateOrders>().List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
     ];

@@ -50,7 +50,7 @@ public sealed class ControlServer : IAsyncDisposable
 {
     private static readonly Action<LeaderWork>[] s_leading =
     [
-        ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, RouteMethods.Lead,
+        ReplicaMethods.Lead, NodeMethods.Lead, ImageMethods.Lead, RouteMethods.Lead,
         VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead,
     ];
 
@@ -79,6 +79,7 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly bool _showsTokens;
     private readonly CancellationTokenSource _stop = new();
     private SourceMethods? _sources;
+    private StackCalls? _stacks;
     private Task _background = Task.CompletedTask;
 
     private ControlServer(ServerOptions options, ServerDirectory directory, ServerSettings settings, Identity identity, ReplicatedStore store,
@@ -94,7 +95,8 @@ public sealed class ControlServer : IAsyncDisposable
         _supervisor = SupervisorOf(options, metrics, time);
         _leader = new Leader(
             new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers, _supervisor),
-            [.. s_leading, work => _sources!.Lead(work), work => UpdateMethods.Lead(work, _lookups!),
+            [.. s_leading, work => StackMethods.Lead(work, _stacks!), work => _sources!.Lead(work),
+                work => UpdateMethods.Lead(work, _lookups!),
                 work => PreviewMethods.Lead(work, Parts.Leader), work => BackupMethods.Lead(work, Parts.Leader),
                 work => _monitoring!.Lead(work)]);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
@@ -288,7 +290,8 @@ public sealed class ControlServer : IAsyncDisposable
         ReplicaMethods.Bind(api, parts);
         RouteMethods.Bind(api, parts);
         SecretMethods.Bind(api, parts, registries);
-        _sources = new SourceMethods(parts, relay, StackMethods.Bind(api, parts, images, relay));
+        _stacks = StackMethods.Bind(api, parts, images, relay);
+        _sources = new SourceMethods(parts, relay, _stacks);
         _sources.Bind(api);
         UpdateMethods.Bind(api, parts, _lookups);
         UpgradeMethods.Bind(api, parts, _upgrade);

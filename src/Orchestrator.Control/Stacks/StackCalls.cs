@@ -255,7 +255,15 @@ internal sealed class StackCalls(
         if (stack.ExpectedEdit is { } expected)
             put.ExpectedEdit = expected;
         if (stack.Return is { } plan)
-            put.MergeFrom(new PutStack { SkippedJobs = { plan.SkippedJobs }, IsPartial = plan.IsPartial });
+            put.MergeFrom(new PutStack
+            {
+                SkippedJobs = { plan.SkippedJobs }, IsPartial = plan.IsPartial, Failure = plan.Failure,
+                Unstarted = { plan.Unstarted },
+            });
+        // Docker's clients send a stack in parts, and expect each service to go back by itself.
+        else if (stack is { Parts.Count: 0, State.FormatLevel: >= FormatLevel.Eighth }
+            && !PreviewNames.IsPreview(stack.Spec.Name))
+            put.RollbackRights = caller.Rights.OwnsCluster ? RollbackRights.Owner : RollbackRights.Deployer;
         put.CountsUpdates = stack.Return?.CountsUpdates == true;
         return put;
     }

@@ -9,7 +9,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>The methods for stacks and services, and the loop that scales services.</summary>
+/// <summary>The methods for stacks and services, and the loops that scale services and take failed releases back.</summary>
 internal static class StackMethods
 {
     public static StackCalls Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)
@@ -33,10 +33,11 @@ internal static class StackMethods
         return stacks;
     }
 
-    public static void Lead(LeaderWork work)
+    public static void Lead(LeaderWork work, StackCalls stacks)
     {
         var autoscaling = new AutoscalingLoop(work.Store, work.Proposals, work.Uses, work.Clock, work.Logger);
         work.AddLoop("autoscaling", autoscaling.RunAsync);
+        work.AddLoop("rollbacks of releases", work.Keep(new ReleaseRollbacks(work, stacks)).RunAsync);
     }
 
     private static void BindStacks(MethodBinder api, ServerParts parts, StackCalls stacks)

@@ -10,11 +10,22 @@ namespace Orchestrator.Model.Checks;
 /// <summary>Finds the reasons why the cluster must not roll a service back by itself.</summary>
 internal static class ReturnObstacles
 {
-    public static string? Find(ServiceReturn way) =>
+    /// <summary>Stands between the failure and the obstacle in the message of a rollout.</summary>
+    public const string Heading = "; not rolled back: ";
+
+    public static string? Find(ServiceReturn way) => FindCertain(way) ?? FindInMounts(way);
+
+    /// <summary>Returns whether the only obstacle is a mount that may have no data, such as the directory of a release.
+    /// Only its node can tell.</summary>
+    public static bool NeedsSurvey(ServiceReturn way) => FindCertain(way) is null && FindInMounts(way) is not null;
+
+    private static string? FindInMounts(ServiceReturn way) =>
+        MountChecks.FindObstacle(way.State, way.Service, way.Target.Spec);
+
+    private static string? FindCertain(ServiceReturn way) =>
         Rollouts.Obstacle(way.Service, way.Target, way.State.Networks.GetValueOrDefault, way.State.Services.Values)
         ?? Rollouts.FindWeakness(way.State.Accounts, way.Service, way.Target) ?? FindMissingPermit(way)
-        ?? MountChecks.FindObstacle(way.State, way.Service, way.Target.Spec) ?? FindDowngrade(way)
-        ?? FindImport(way.State, way.Service);
+        ?? FindDowngrade(way) ?? FindImport(way.State, way.Service);
 
     private static string? FindMissingPermit(ServiceReturn way) => way.Service.Rollout is { Confined: true }
         && StackNeeds.FindUnpermitted(way.State, way.Service, way.Target.Spec) is { } need

@@ -15,7 +15,8 @@ public static class WorkloadChecks
         .. Workers(state), .. ConditionFindings.Of(state), .. IsolationFindings.Of(state, nowMs),
         .. ServicesOf(state).SelectMany(service =>
             new[] { new ServiceCheck(state, service, nowMs).Find() }.OfType<Finding>()
-                .Concat(OfRollout(service, nowMs)).Concat(UpdateFindings.OfAge(service, nowMs))),
+                .Concat(OfRollout(state, service, nowMs)).Concat(UpdateFindings.OfAge(service, nowMs))),
+        .. OfReleases(state, nowMs),
     ];
 
     /// <summary>Returns a finding for each service that serves nobody, even if it has only just begun to start.
@@ -42,7 +43,7 @@ public static class WorkloadChecks
             };
     }
 
-    private static IEnumerable<Finding> OfRollout(Service service, long nowMs)
+    private static IEnumerable<Finding> OfRollout(ClusterState state, Service service, long nowMs)
     {
         if (service.Rollout is { State: RolloutState.RolloutPaused, Held: false } rollout)
             yield return new()
@@ -58,15 +59,34 @@ public static class WorkloadChecks
                 Remedy = $"run orc rollout promote {service.Id}, or orc rollback {service.Id}",
                 Stack = service.Stack, About = service.Id, Part = "rollout",
             };
-        if (FindRolledBack(service) is { } failed
-            && (nowMs - failed.ReplacedMs < RolledBackMs || UpdateFindings.NeedsAttention(service, failed, nowMs)))
+        var last = state.Histories.GetValueOrDefault(service.Stack)?.Applies.LastOrDefault();
+        if (FindRolledBack(service) is { IsBlameless: false } failed
+            && (IsOpen(failed, last, nowMs) || UpdateFindings.NeedsAttention(service, failed, nowMs)))
             yield return UpdateFindings.Explain(service, failed, new Finding
             {
                 Subject = "rollout", Stack = service.Stack, About = service.Id, Part = $"{failed.Version}",
-                Problem = $"version {failed.Version} of {service.Id} has failed and was rolled back: {failed.Message}",
+                Problem = $"version {failed.Version} of {service.Id} has failed and was rolled back"
+                    + $"{(last?.Failure?.Revision == failed.SpecRevision ? " with its whole apply" : "")}: "
+                    + failed.Message,
                 Remedy = $"read orc logs --all {service.Id}, and apply a corrected file",
             });
     }
+
+    // An apply after the failure is its correction, even if it only returns to the earlier file.
+    private static bool IsOpen(ServiceVersion failed, StackApply? last, long nowMs) =>
+        nowMs - failed.ReplacedMs < RolledBackMs && !(last is { Rollback: false } && last.AtMs > failed.ReplacedMs);
+
+    // A new service that has failed is gone after the rollback, and so has no finding of its own.
+    private static IEnumerable<Finding> OfReleases(ClusterState state, long nowMs) =>
+        from last in state.Histories.Values.SelectMany(history => history.Applies.TakeLast(1))
+        where last.Failure is not null && nowMs - last.AtMs < RolledBackMs
+            && !last.Spec.Services.Any(spec => last.Failure.Services.Contains(spec.Name))
+        select new Finding
+        {
+            Subject = "rollout", Stack = last.Stack, About = last.Stack, Part = $"{last.Number}",
+            Problem = $"an apply of stack {last.Stack} has failed and was rolled back: {last.Failure.Reason}",
+            Remedy = $"read orc events {last.Stack}, and apply a corrected file",
+        };
 
     private static ServiceVersion? FindRolledBack(Service service) =>
         service.History.LastOrDefault(v => v.Version == service.Rollout?.RolledBack && v.Message.Length > 0);

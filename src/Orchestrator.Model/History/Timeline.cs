@@ -28,14 +28,18 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
         (from history in Changed(before.Histories, after.Histories)
          from apply in EarlierApplies.Describe(history.Now.Applies)
          where apply.Revision > before.Revision && apply.User != StackHistories.RunningUser
-         let text = $"{apply.User} applied stack {apply.Stack}"
-            + (apply.Origin is { } origin ? $" from {GitRuns.Describe(origin.Commit)}: {origin.Commit.Subject}" : "")
+         let text = Describe(apply)
          select new ClusterEvent(Create(EventKind.Apply, apply.Stack, text, apply.Changes))
          {
              Apply = apply.Number, AtMs = apply.AtMs, Origin = apply.Origin,
          })
         .Concat(before.Stacks.Keys.Except(after.Stacks.Keys)
             .Select(stack => Create(EventKind.Apply, stack, $"stack {stack} was removed")));
+
+    private string Describe(StackApply apply) => apply.Failure is { } failure
+        ? $"stack {apply.Stack} was rolled back, because {Hide(apply.Stack, failure.Reason)}"
+        : $"{apply.User} applied stack {apply.Stack}"
+            + (apply.Origin is { } origin ? $" from {GitRuns.Describe(origin.Commit)}: {origin.Commit.Subject}" : "");
 
     private IEnumerable<ClusterEvent> Nodes() =>
         from node in Changed(before.Nodes, after.Nodes)

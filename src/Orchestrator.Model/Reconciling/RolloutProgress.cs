@@ -94,8 +94,15 @@ internal sealed class RolloutProgress
     {
         var late = IsJudged ? null : LateCrashes.Find(_round.State, _service, _round.NowMs);
         if ((late is null && !(IsJudged && (IsHalted || IsLate) && WantsRollback))
-            || WayBack.Plan(_round.State, _service) is not { } way || FindObstacle(way) is not null)
+            || WayBack.Plan(_round.State, _service) is not { } way)
             return false;
+        if (FindObstacle(way) is { } obstacle)
+        {
+            // The pause lets the leader ask the nodes, and take the apply back.
+            if (late is not null && ReturnObstacles.NeedsSurvey(way))
+                _round.SetRollout(_service, RolloutState.RolloutPaused, late + ReturnObstacles.Heading + obstacle);
+            return false;
+        }
         var earlier = _round.RollBack(way, string.Join("; ", way.Notes.Prepend(late ?? Reason(_troubled))));
         Reconciler.ReconcileService(_round, earlier, isRolledBack: true);
         return true;
@@ -199,7 +206,7 @@ internal sealed class RolloutProgress
                 + $"room for both: {waiting.Message}")
             : "";
 
-    private string WhyNotBack() => !WantsRollback ? "" : "; not rolled back: "
+    private string WhyNotBack() => !WantsRollback ? "" : ReturnObstacles.Heading
         + (WayBack.Plan(_round.State, _service) is { } way ? FindObstacle(way)
             : "no earlier version was ever complete");
 

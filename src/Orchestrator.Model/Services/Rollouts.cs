@@ -75,15 +75,19 @@ internal static class Rollouts
         CronTimes.Renew(service, cron, nowMs, level);
     }
 
-    /// <summary>Ends an unfinished rollout if a stack returns to the last good version, so its replicas stay.</summary>
-    public static void ReturnIfUnfinished(Draft draft, string stack, ServiceSpec spec)
+    /// <summary>Lets a service return with its stack to the last good version, so that replicas of that version stay.
+    /// After a complete rollout, only a failure does that, because a person's return is a new version.</summary>
+    public static void ReturnWithStack(Draft draft, string stack, ServiceSpec spec, ReleaseFailure? failure)
     {
         if (draft.Service(ServiceIds.Of(stack, spec.Name)) is not { Removing: false, Spec.Job: null } service
-            || !service.IsUnderWay() || service.LastGood() is not { } good
+            || !(service.IsUnderWay() || failure is not null) || service.LastGood() is not { } good
             || SpecDifference.ReplacesReplicas(good.Spec, spec) || !SpecDifference.ReplacesReplicas(service.Spec, spec))
             return;
+        var isBlameless = failure?.Services.Contains(spec.Name) == false;
+        var message = isBlameless ? $"its apply has failed in service {failure!.Services[0]}" : failure?.Reason ?? "";
         var next = service.Clone();
-        Return(next, good, "", draft.NowMs, draft.Level, opensRoutes: true);
+        Return(next, good, message, draft.NowMs, draft.Level, opensRoutes: true);
+        next.History[^1].IsBlameless = isBlameless;
         draft.Put(next);
     }
 
@@ -121,7 +125,8 @@ internal static class Rollouts
     public static void NoteUndone(Draft draft, IEnumerable<Service> before)
     {
         foreach (var old in before.Where(_ => draft.Level >= FormatLevel.Fifth))
-            if (draft.Service(old.Id)?.Clone() is { History: [.., var left] } next && left.Version == old.Version)
+            if (draft.Service(old.Id)?.Clone() is { History: [.., { Message: "" } left] } next
+                && left.Version == old.Version)
             {
                 left.Undone = true;
                 next.Rollout.Promoted |= next.History.Any(

@@ -27,6 +27,9 @@ public static class EarlierApplies
             return new ApplyTarget(
                 applies.LastOrDefault(apply => apply.Number == number),
                 $"stack {stack} has no apply {number}; {listed}");
+        // A script that rolls back after each failed apply must not go back twice.
+        if (applies[^1].Failure is not null)
+            return new ApplyTarget(applies[^1], "");
         var target = FindLastUp(state, applies) ?? FindWhileDown(state, applies);
         var failed = applies.SkipLast(1).LastOrDefault(apply => HasFailed(state, apply));
         var isBack = failed is not null && failed.Number == applies[^2].Number && failed != target
@@ -55,6 +58,8 @@ public static class EarlierApplies
 
     /// <summary>Returns whether a return to the apply would start something that never came up.</summary>
     public static bool HasFailed(ClusterState state, StackApply apply) => WasRolledBackBySource(state, apply)
+        || state.Histories.GetValueOrDefault(apply.Stack)?.Applies
+            .Any(later => later.Failure?.Revision == apply.Revision) == true
         || apply.Spec.Services.Any(spec =>
             state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name)) is { } service
             && (FindFate(service, spec) is VersionFate.Starting or VersionFate.Failed

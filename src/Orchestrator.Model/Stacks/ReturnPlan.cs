@@ -11,4 +11,10 @@ public sealed record ReturnPlan(StackSpec Spec, IReadOnlyList<string> SkippedJob
     /// <summary>True if an update of an image outdates the plan, whose guards for data have compared the digests.
     /// </summary>
     public bool CountsUpdates { get; init; }
+
+    /// <summary>Null unless this is the return from a <see cref="FailedRelease"/>.</summary>
+    public ReleaseFailure? Failure { get; init; }
+
+    /// <summary>The services that stay stopped.</summary>
+    public IReadOnlyList<string> Unstarted { get; init; } = [];
 }

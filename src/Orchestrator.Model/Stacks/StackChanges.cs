@@ -46,7 +46,7 @@ internal static class StackChanges
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         if (put.Reverts && draft.Level >= FormatLevel.Fourth)
             foreach (var service in spec.Services)
-                Rollouts.ReturnIfUnfinished(draft, spec.Name, StackDemands.Raise(draft, spec.Name, service));
+                Rollouts.ReturnWithStack(draft, spec.Name, StackDemands.Raise(draft, spec.Name, service), put.Failure);
         var unstarted = FindUnstarted(draft, put);
         RemoveUnlisted(draft, spec);
         HostnameChanges.Inherit(draft, spec);

@@ -72,6 +72,7 @@ internal static class StackHistories
     private static StackApply ApplyOf(Stack stack, int number, PutStack put) => new StackApply
     {
         Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs,
-        User = put.AppliedBy, Spec = stack.Spec, Origin = put.Origin,
+        User = put.AppliedBy, Spec = stack.Spec, Origin = put.Origin, RollbackRights = put.RollbackRights,
+        Failure = put.Failure,
     };
 }

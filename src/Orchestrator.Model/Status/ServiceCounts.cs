@@ -1,4 +1,5 @@
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Status;
@@ -27,6 +28,8 @@ public static class ServiceCounts
             StackRevision = stack?.Revision ?? 0,
             CleaningJob = stack?.PreviewData is { Phase: PreviewDataPhase.Copying or PreviewDataPhase.Cleaning } data
                 ? data.Clean : "",
+            RollbackIsDue = FailedRelease.Find(state, name) is { AwaitsJob: false },
+            Failure = state.Histories.GetValueOrDefault(name)?.Applies.LastOrDefault()?.Failure,
             Services = { services.Select(s => ProgressOf(state, s)) },
             Replicas = { services.SelectMany(s => state.ReplicasOf(s.Id).All) },
         };

@@ -9,12 +9,15 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
 {
     public static readonly TimeSpan UsualLimit = TimeSpan.FromMinutes(5), UsualSettle = TimeSpan.FromMilliseconds(500);
 
+    // The cluster takes a failed apply back within a moment, unless it may not.
+    private static readonly TimeSpan RollbackLimit = TimeSpan.FromSeconds(3);
+
     private static readonly Verdict s_waiting = new(VerdictState.Waiting, "", []);
 
     private readonly JobFailures _failures = new(change.Revision);
     private WatchStackResponse? _latest;
     private TimeSpan _began;
-    private TimeSpan? _upSince;
+    private TimeSpan? _upSince, _dueSince;
     private int _jobsDone;
 
     /// <param name="next">The state of the stack, or null if no new one has arrived.</param>
@@ -29,8 +32,26 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         var notes = _failures.Follow(_latest);
         var services = ServiceProgress.Of(_latest, new WaitSoFar(now - _began, _failures.Counts), change);
         BeginAgainAfterJobs(services, now);
-        var verdict = Judge(services, now) with { Services = services, Notes = notes };
+        var verdict = (JudgeRollback(_latest, services, now) ?? Judge(services, now)) with
+        {
+            Services = services, Notes = notes,
+        };
         return verdict.State == VerdictState.Failed ? Advise(verdict, _latest) : verdict;
+    }
+
+    // The command that follows a failed apply must find the whole stack at its earlier versions.
+    private Verdict? JudgeRollback(WatchStackResponse latest, IReadOnlyList<ServiceProgress> services, TimeSpan now)
+    {
+        _dueSince = latest.RollbackIsDue ? _dueSince ?? now : null;
+        if (now - _dueSince < RollbackLimit)
+            return s_waiting;
+        if (latest.Failure is not { } failure || change.Revision < failure.Revision
+            || change.Revision >= latest.StackRevision)
+            return null;
+        var causes = services.Where(s => s.Outcome == Outcome.Failed && failure.Services.Contains(s.Name)).ToList();
+        return Failed(
+            $"service {failure.Services[0]} does not start, so the whole apply was rolled back"
+            + (causes.Count == 0 ? $": {failure.Reason}" : ""), causes);
     }
 
     // The message of a rollback has this advice, too, but a wait can also fail without a rollback.

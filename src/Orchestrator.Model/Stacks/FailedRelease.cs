@@ -1,0 +1,87 @@
+using Orchestrator.Model.Checks;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Sources;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>An apply that the cluster takes back as a whole. The reconciler returns a failed service at once, and the
+/// rest of the stack follows here, because that needs the rights of the author and the answers of nodes.</summary>
+/// <param name="Target">The apply to which the stack returns.</param>
+public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnPlan Plan)
+{
+    public const string User = "cluster:rollback";
+
+    /// <summary>True while a job of the release runs for the first time, because it may be half done.</summary>
+    public bool AwaitsJob { get; private init; }
+
+    /// <summary>Returns null if the last apply has not failed, or if nothing of it is left.</summary>
+    public static FailedRelease? Find(ClusterState state, string stack)
+    {
+        if (state.Histories.GetValueOrDefault(stack)?.Applies
+                is not [.., { RollbackRights: not RollbackRights.None } last] applies
+            || FindFailure(state, last) is not { } failure || !IsLeftBySource(state, last)
+            || EarlierApplies.FindLastUp(state, applies) is not { } target)
+            return null;
+        var present = PresentStacks.WithVersions(state, stack);
+        var plan = new WayBack(state, WithoutRemoved(target, last, present)) { Failed = failure.Services }.Plan();
+        var stopped = ServicesOf(state, last).Where(service => service.Stopped).Select(service => service.Name);
+        return AreAlike(plan.Spec, present) ? null
+            : new FailedRelease(last, target, plan with { Failure = failure, Unstarted = [.. stopped] })
+            {
+                AwaitsJob = ServicesOf(state, last).Any(service => IsWorking(state, service, last)),
+            };
+    }
+
+    private static IEnumerable<Service> ServicesOf(ClusterState state, StackApply apply) => apply.Spec.Services
+        .Select(spec => state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name))).OfType<Service>()
+        .Where(service => !service.Removing);
+
+    private static ReleaseFailure? FindFailure(ClusterState state, StackApply apply)
+    {
+        var failed = (from service in ServicesOf(state, apply)
+                      let reason = FindReason(state, service, apply.Revision)
+                      where reason is not null
+                      select (service.Name, Reason: reason)).ToList();
+        return failed.Count == 0 ? null : new ReleaseFailure
+        {
+            Revision = apply.Revision, Services = { failed.Select(each => each.Name) }, Reason = failed[0].Reason,
+        };
+    }
+
+    private static string? FindReason(ClusterState state, Service service, ulong revision)
+    {
+        if (service.FindLeftVersion() is { } left)
+            return left.SpecRevision == revision && Versions.FateOf(left) == VersionFate.Failed ? left.Message : null;
+        if (service.SpecRevision != revision || service.Spec.Update?.FailureAction != FailureAction.Rollback)
+            return null;
+        return service.IsPausedByFailure() && WayBack.Plan(state, service) is { } way
+            && ReturnObstacles.NeedsSurvey(way) ? service.Rollout.Message.Split(ReturnObstacles.Heading)[0] : null;
+    }
+
+    // A run takes back its own apply, unless it has ended before the failure.
+    private static bool IsLeftBySource(ClusterState state, StackApply apply) => apply.Origin is not { } origin
+        || (state.Sources.GetValueOrDefault(origin.Source) is { Settings.KeepsFailed: false } source
+            && source.FindRun(origin.Run)?.State == GitRunState.Succeeded);
+
+    // A service that somebody has removed since the apply does not come back.
+    private static StackApply WithoutRemoved(StackApply target, StackApply failed, StackSpec present)
+    {
+        var removed = failed.Spec.Services.ExceptBy(present.Services.Select(spec => spec.Name), spec => spec.Name);
+        var kept = target.Clone();
+        foreach (var spec in target.Spec.Services.IntersectBy(removed.Select(spec => spec.Name), spec => spec.Name))
+            kept.Spec.Services.Remove(spec);
+        return kept;
+    }
+
+    private static bool AreAlike(StackSpec earlier, StackSpec present) =>
+        earlier.Services.Count == present.Services.Count && earlier.Services.All(spec =>
+            present.Services.FirstOrDefault(other => other.Name == spec.Name) is { } now
+            && ServiceFields.Differences(now.WithoutDefaults(), spec.WithoutDefaults()).Count == 0);
+
+    private static bool IsWorking(ClusterState state, Service service, StackApply apply) =>
+        service.SpecRevision == apply.Revision && DataGuards.WouldRunJob(state, service)
+        && state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive() && replica.IsPlaced()
+            && replica.SpecRevision == apply.Revision && replica.FailuresInRow == 0);
+}
