@@ -1,3 +1,4 @@
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -24,7 +25,8 @@ public static class AwaitedPorts
         var awaited =
             from version in FindWitnesses(state, service, replica).GroupBy(witness => witness.SpecRevision)
             let open = version.SelectMany(witness => witness.Observed.OpenPorts).ToHashSet()
-            let theirs = EntryPorts.TcpOf(EntryPorts.Translate(spec, service.SpecOf(version.First())))
+            let earlier = state.Services[version.First().ServiceId].SpecOf(version.First())
+            let theirs = EntryPorts.TcpOf(EntryPorts.Translate(spec, earlier))
             from entry in own.Zip(theirs)
             where open.Contains(entry.Second)
             select entry.First;
@@ -66,8 +68,10 @@ public static class AwaitedPorts
     private static IEnumerable<Replica> FindWitnesses(ClusterState state, Service service, Replica replica)
     {
         ulong?[] revisions = [replica.SpecRevision, .. FindReplaced(service).Select(version => version?.SpecRevision)];
-        return state.ReplicasOf(service.Id).All.Take(MaxWitnesses).Where(other => other.Observed?.OpenPorts.Count > 0
-            && (other.IsLive() || revisions.Contains(other.SpecRevision)));
+        return Handovers.FindPredecessors(state, service).Prepend(service)
+            .SelectMany(each => state.ReplicasOf(each.Id).All.Take(MaxWitnesses))
+            .Where(other => other.Observed?.OpenPorts.Count > 0
+                && (other.IsLive() || revisions.Contains(other.SpecRevision)));
     }
 
     // A version that was replaced during its watch has served, and the replicas of those before it may be gone.

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -20,7 +21,7 @@ public static class EndpointView
     /// removed.</summary>
     public static ServiceEndpoint? Compute(ClusterState state, Service service)
     {
-        if (service.Removing || service.VirtualIps.Count == 0)
+        if (service is { Removing: true, Handover: null } || service.VirtualIps.Count == 0)
             return HostEndpoints.Of(state, service);
         var running = state.ReplicasOf(service.Id).All
             .Where(r => !service.HasNoTraffic(r.SpecRevision) && IsReachable(state, r)).ToList();
@@ -84,8 +85,10 @@ public static class EndpointView
 
     private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)
     {
-        endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
-        endpoint.Http.AddRange(spec.Http.Select(r => r.Ordered ? WithCertificate(r, service) : r));
+        endpoint.Ports.AddRange(
+            spec.Ports.Where(port => IsPublished(port) && Handovers.Serves(service, EntryPorts.NameOf(port))));
+        endpoint.Http.AddRange(spec.Http.Where(route => Handovers.Serves(service, EntryPorts.NameOf(route)))
+            .Select(r => r.Ordered ? WithCertificate(r, service) : r));
     }
 
     // During a blue-green rollout, clients must still reach the version with the traffic. So ports, routes and aliases

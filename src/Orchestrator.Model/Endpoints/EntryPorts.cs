@@ -29,6 +29,10 @@ public static class EntryPorts
         return translated;
     }
 
+    internal static string NameOf(HttpRoute route) => EntryOf(route).Name;
+
+    internal static string NameOf(PortSpec port) => EntryOf(port).Name;
+
     internal static IEnumerable<int> AllOf(ServiceSpec spec) => EntriesOf(spec).Select(entry => entry.Port);
 
     private static IEnumerable<Entry> EntriesOf(ServiceSpec spec) =>

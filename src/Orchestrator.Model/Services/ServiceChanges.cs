@@ -35,7 +35,7 @@ internal static class ServiceChanges
         }
         else
             Edit(next, spec, draft.Level);
-        next.Removing = false;
+        (next.Removing, next.Handover) = (false, null);
         next.FormerConstraints = known is null ? null : FormerConstraints.After(draft, known, spec);
         if (starts && next.Stopped)
             EndStop(next, draft.NowMs);
@@ -89,7 +89,7 @@ internal static class ServiceChanges
     {
         if (draft.Service(id) is null && Unclaimed.RemoveService(draft, id))
             return null;
-        if (draft.Service(id) is not { Removing: false } service)
+        if (draft.Service(id) is not { } service || service is { Removing: true, Handover: null })
             return Unknown(id);
         StartRemoval(draft, service);
         return null;
@@ -99,6 +99,8 @@ internal static class ServiceChanges
     /// because it was removed together with its job.</summary>
     public static void StartRemoval(Draft draft, Service service)
     {
+        if (draft.Service(service.Id) is { Handover: not null } serving)
+            Handovers.End(draft, serving);
         if (draft.Service(service.Id) is not { Removing: false } known)
             return;
         if (known.IsEndedRun())

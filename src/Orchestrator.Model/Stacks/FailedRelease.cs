@@ -13,6 +13,8 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
 {
     public const string User = "cluster:rollback";
 
+    private const int CrashesOfSuccessor = 4;
+
     /// <summary>True while a job of the release runs for the first time, because it may be half done.</summary>
     public bool AwaitsJob { get; private init; }
 
@@ -56,9 +58,18 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
             return left.SpecRevision == revision && Versions.FateOf(left) == VersionFate.Failed ? left.Message : null;
         if (service.SpecRevision != revision || service.Spec.Update?.FailureAction != FailureAction.Rollback)
             return null;
+        if (service.AwaitedEntries.Count > 0)
+            return FindCrashes(state, service);
         return service.IsPausedByFailure() && WayBack.Plan(state, service) is { } way
             && ReturnObstacles.NeedsSurvey(way) ? service.Rollout.Message.Split(ReturnObstacles.Heading)[0] : null;
     }
+
+    // A new service has no earlier version. But one that takes the routes of a removed service is its next version.
+    private static string? FindCrashes(ClusterState state, Service service) =>
+        (from slot in state.ReplicasOf(service.Id).Slots.Values
+         where slot.Newest?.FailuresInRow >= CrashesOfSuccessor
+         from ended in slot.All.Where(replica => !replica.IsLive()).TakeLast(1)
+         select $"{service.Name}.{ended.Slot} failed: {RestartRule.Reason(ended)}").FirstOrDefault();
 
     // A run takes back its own apply, unless it has ended before the failure.
     private static bool IsLeftBySource(ClusterState state, StackApply apply) => apply.Origin is not { } origin

@@ -56,6 +56,8 @@ internal static class StackChanges
         UpdateRecords.NoteRevert(draft, reverted);
         Rollouts.NoteUndone(draft, reverted);
         SkipJobs(draft, put);
+        if (draft.Level >= FormatLevel.Eighth)
+            Handovers.Plan(draft, spec.Name);
         Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
         PreviewChanges.ReleaseCertificates(draft, known);
@@ -122,7 +124,8 @@ internal static class StackChanges
     private static void RemoveUnlisted(Draft draft, StackSpec spec)
     {
         var listed = spec.Services.Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var service in ServicesOf(draft, spec.Name).Where(s => s.Run is null && !listed.Contains(s.Name)))
+        foreach (var service in ServicesOf(draft, spec.Name)
+            .Where(s => s is { Run: null, Removing: false } && !listed.Contains(s.Name)))
             ServiceChanges.StartRemoval(draft, service);
     }
 
