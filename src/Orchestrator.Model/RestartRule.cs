@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Units;
 
 namespace Orchestrator.Model;
@@ -17,7 +18,7 @@ internal static class RestartRule
 {
     public const long DefaultWindowMs = 30_000;
     private const long FirstStepMs = 200;
-    private const long DelayMsMax = 60_000;
+    private const long DelayMsMax = 60_000, MaxWorkMs = 300_000;
 
     public static RestartDecision After(Replica ended, RestartPolicy? policy)
     {
@@ -28,7 +29,7 @@ internal static class RestartRule
         if (ended.Desired == DesiredState.DesiredShutdown && !(ended.OneAttempt && ended.Observed.StartedMs > 0))
             return RestartDecision.AtOnce(0);
         policy ??= new();
-        if (!Covers(policy.Condition, ended.State()))
+        if (!Covers(policy.Condition, ended.State()) || HasDoneItsWork(ended, policy))
             return new(false, 0, ended.FailuresInRow, WhyNot(policy.Condition, ended.State()));
         var failures = RanWell(ended, policy) ? 1 : ended.FailuresInRow + 1;
         if (policy.MaxAttempts > 0 && failures > policy.MaxAttempts)
@@ -47,7 +48,15 @@ internal static class RestartRule
     public static bool IsFailure(Replica ended, RestartPolicy? policy) => ended.IsCutShort()
         || (ended.Desired == DesiredState.DesiredRunning
             && (ended.State() != ReplicaState.Complete
-                || Covers(policy?.Condition ?? RestartCondition.Any, ended.State())));
+                || (Covers(policy?.Condition ?? RestartCondition.Any, ended.State())
+                    && !HasDoneItsWork(ended, policy))));
+
+    /// <summary>Returns whether a program without <c>restart:</c> has soon ended with 0, as one does that fills a
+    /// database. A program that ran for long, or that has listened, is a server.</summary>
+    public static bool HasDoneItsWork(Replica ended, RestartPolicy? policy) =>
+        policy?.IsUnwritten == true
+        && ended.Observed is { State: ReplicaState.Complete, StartedMs: > 0, Health: Health.None } end
+        && end.FinishedMs - end.StartedMs < MaxWorkMs && !InnerPorts.MayBeCalled(ended, ended.Spec);
 
     public static long Window(RestartPolicy? policy) => policy?.WindowMs > 0 ? policy.WindowMs : DefaultWindowMs;
 

@@ -17,7 +17,11 @@ public static class RunStates
     public static bool IsJob(this ServiceSpec spec) => spec.IsScheduled() || (spec.Restart?.Condition ?? RestartCondition.Any) != RestartCondition.Any;
 
     /// <summary>Returns whether a program of the service can be done for good.</summary>
-    public static bool MayEnd(this ServiceSpec spec) => spec.IsJob();
+    public static bool MayEnd(this ServiceSpec spec) => spec.IsJob() || spec.Restart?.IsUnwritten == true;
+
+    /// <summary>Returns whether the replica has ended with 0, and none follows it.</summary>
+    public static bool IsDone(this Replica replica, ServiceSpec spec) => replica.State() == ReplicaState.Complete
+        && (spec.IsJob() || RestartRule.HasDoneItsWork(replica, spec.Restart));
 
     /// <summary>Returns whether the other service starts only when this one has completed.</summary>
     public static bool IsStepOf(this Service service, ServiceSpec other) => other.DependsOn.Any(dependency =>

@@ -11,6 +11,7 @@ internal static class DeployWriter
     public static Section Write(ServiceSpec spec, ShortStack stack)
     {
         var restart = spec.Restart ?? new RestartPolicy();
+        var isWritten = !restart.Equals(DefaultRestart(spec)) || stack.Writes(spec, DefaultKeys.RestartKey);
         var needsPolicy = restart.DelayMs > 0 || restart.WindowMs > 0
             || restart is { MaxAttempts: > 0, Condition: not RestartCondition.OnFailure };
         return new Section
@@ -21,7 +22,7 @@ internal static class DeployWriter
             { "x-orc-identity", If(spec.StableIdentity, "stable") },
             { "x-orc-fence-after", Time(spec.FenceAfterMs) },
             { "x-orc-volume-overlap", spec.VolumeOverlap },
-            { "restart", If(!needsPolicy && !restart.Equals(DefaultRestart(spec)), ShortRestart(restart)) },
+            { "restart", If(!needsPolicy && isWritten, ShortRestart(restart)) },
             { "deploy", Deploy(spec, needsPolicy ? restart : null, stack) },
         };
     }

@@ -21,6 +21,8 @@ internal static class WrittenKeyReader
             yield return NameOf(spec.Name, Rollback, Order);
         if (spec.DrainMs == 0 && Has(service, Drain))
             yield return NameOf(spec.Name, Drain);
+        if (Has(service, RestartKey) || Has(service, "deploy", "restart_policy"))
+            yield return NameOf(spec.Name, RestartKey);
     }
 
     private static bool Has(Field field, params string[] path) => path.Length == 0 ? !field.IsNull

@@ -17,7 +17,7 @@ public static class DataGuards
             .Where(step => step.SpecRevision == service.SpecRevision
                 && ReplicasOf(state, step).Any(replica => replica.State() == ReplicaState.Complete));
         // An earlier version that is a server must start, even if the later one was a job.
-        return steps.Prepend(service).Where(job => job.LastGood()?.Spec.IsJob() != false)
+        return steps.Prepend(service).Where(job => job.LastGood()?.Spec.MayEnd() != false)
             .Where(job => WouldRunJob(state, job)).Select(job => job.Id);
     }
 
@@ -26,8 +26,7 @@ public static class DataGuards
     public static bool WouldRunJob(ClusterState state, Service service) => IsGuardedJob(service.Spec)
         && (ReplicaLimits.RunsToItsEnd(state, service) || service.Rollout?.Skipped == true
             || (service.Spec.Ports.Count + service.Spec.Http.Count == 0 && state.ReplicasOf(service.Id).All.Any(
-                replica => replica.Desired == DesiredState.DesiredRunning
-                    && replica.State() == ReplicaState.Complete)));
+                replica => replica.Desired == DesiredState.DesiredRunning && replica.IsDone(service.Spec))));
 
     /// <summary>The same for a service that a rollback creates anew.</summary>
     public static bool WouldRunJob(ServiceSpec spec, IEnumerable<ServiceSpec> stack) => IsGuardedJob(spec)
@@ -47,7 +46,7 @@ public static class DataGuards
         $"job {job} does not run again, until you run `orc rollout restart {ServiceIds.Of(stack, job)}`";
 
     private static bool IsGuardedJob(ServiceSpec spec) =>
-        spec.IsJob() && !spec.IsScheduled() && spec.Rollback?.RunsAgain != true;
+        spec.MayEnd() && !spec.IsScheduled() && spec.Rollback?.RunsAgain != true;
 
     private static bool IsGuardedProgram(ClusterState state, Service service, ServiceSpec earlier) =>
         service.Spec.WritesData() && service.Spec.WithoutDefaults().Update?.FailureAction != FailureAction.Rollback

@@ -10,7 +10,7 @@ public static class DefaultKeys
 
     public const string Order = "order", Parallelism = "parallelism", FailureKey = "failure_action";
 
-    public const string Drain = "x-orc-drain", Fence = "x-orc-fence-after";
+    public const string Drain = "x-orc-drain", Fence = "x-orc-fence-after", RestartKey = "restart";
 
     public const string AdviceForSoleProgram =
         "if the program cannot run twice, write `order: stop-first` in deploy.update_config";
@@ -67,6 +67,7 @@ public static class DefaultKeys
         (spec.Update, spec.Rollback) = (Clear(spec.Update), Clear(spec.Rollback));
         spec.DrainMs = spec.IsDefault(Drain) ? 0 : spec.DrainMs;
         spec.FenceAfterMs = spec.IsDefault(Fence) ? 0 : spec.FenceAfterMs;
+        spec.Restart?.IsUnwritten = false;
         spec.DefaultKeys.Clear();
         return spec;
     }

@@ -38,6 +38,9 @@ public static class RecommendedDefaults
         new Row(
             "", Fence, "24h", (_, spec) => spec.FenceAfterMs == 0 && IsTiedToNode(spec),
             spec => spec.FenceAfterMs = StableIdentity.FenceAfterMsMax),
+        new Row(
+            "", RestartKey, "", (_, spec) => MayBeSeed(spec),
+            spec => spec.Restart = new RestartPolicy { IsUnwritten = true }),
     ];
 
     /// <summary>Changes the given spec, which must have no defaults yet, and must list the volumes of its images.
@@ -89,7 +92,7 @@ public static class RecommendedDefaults
     public static IReadOnlyList<string> Describe(ServiceSpec spec) =>
     [
         .. from row in Table
-           where row.IsDefaultIn(spec)
+           where row.IsDefaultIn(spec) && row.Value.Length > 0
            select $"{row.Path}: {row.Value}{(row.Key == Order && !spec.HasEntries() ? ", if it listens" : "")}",
     ];
 
@@ -125,6 +128,10 @@ public static class RecommendedDefaults
     private static bool MayBeJob(StackSpec stack, ServiceSpec spec) => spec.Job is not null || (spec.IsJob()
         && (spec.Ports.Count + spec.Http.Count == 0 || stack.Services.Any(new Service { Name = spec.Name }.IsStepOf)));
 
+    private static bool MayBeSeed(ServiceSpec spec) =>
+        spec is { Mode: ServiceMode.Replicated, Job: null, Autoscale: null, Ports.Count: 0, Http.Count: 0 }
+        && spec.Replicas <= 1 && spec.Restart?.CalculateSize() == 0;
+
     private static bool IsTiedToNode(ServiceSpec spec) => spec.StableIdentity && !spec.HasStandby()
         && spec.Container.Mounts.Any(mount => mount is
         {
@@ -133,6 +140,7 @@ public static class RecommendedDefaults
         });
 
     /// <param name="Section">The mapping that has the key, or an empty string for the service itself.</param>
+    /// <param name="Value">It is empty if no file can write the default.</param>
     private sealed record Row(
         string Section, string Key, string Value, Func<StackSpec, ServiceSpec, bool> Suits, Action<ServiceSpec> Set)
     {
@@ -147,7 +155,7 @@ public static class RecommendedDefaults
         {
             Order or FailureKey => PolicyOf(spec) is { IsUnwritten: false },
             Drain => spec.Update.IsDefault(Order) || spec.Update.IsDefault(Parallelism),
-            _ => false,
+            _ => Key == RestartKey,
         };
 
         public void WriteInto(ServiceSpec spec)

@@ -78,7 +78,7 @@ internal static class StackStops
         var isAwaited = stack.SelectMany(other => other.Spec.DependsOn).Any(needed =>
             needed.Service == service.Name && needed.Condition == DependencyCondition.ServiceCompletedSuccessfully);
         var slots = draft.ReplicasOf(service.Id).Slots;
-        return service.Run is null && (service.Spec.IsJob() || isAwaited)
+        return service.Run is null && (service.Spec.MayEnd() || isAwaited)
             && slots.Count >= Math.Max(1, service.Spec.Replicas) && slots.Values.All(slot =>
                 slot.Newest is { } last && last.State() == ReplicaState.Complete
                 && last.SpecRevision == service.SpecRevision && !RestartRule.After(last, service.Spec.Restart).Restart);

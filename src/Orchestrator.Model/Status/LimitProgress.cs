@@ -13,7 +13,7 @@ internal static class LimitProgress
         var missing = replicas.Where(replica => replica.ServiceId == service.Id && Counts(replica))
             .GroupBy(replica => (replica.Slot, replica.SpecRevision), (_, all) => all.MaxBy(r => r.CreatedRevision)!)
             .Where(newest => newest.Desired == DesiredState.DesiredRunning && !newest.IsServing()
-                && !ServerProgress.IsDone(newest, service.Spec))
+                && !newest.IsDone(service.Spec))
             .ToList();
         var good = Math.Max(0, status.Serving - status.OldLimits);
         var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null)

@@ -22,8 +22,8 @@ internal static class ServerProgress
         var service = status.Service;
         if (service.IsAsleep())
             return new ServiceProgress(service.Name, 0, 0, Outcome.Up, "sleeping", null);
-        var missing = newest.FindAll(r => !r.IsServing() && !IsDone(r, service.Spec));
-        var done = newest.Count(r => IsDone(r, service.Spec));
+        var missing = newest.FindAll(r => !r.IsServing() && !r.IsDone(service.Spec));
+        var done = newest.Count(r => r.IsDone(service.Spec));
         var good = Math.Min(status.Asked - status.Lacking, status.Running - status.Misplaced + done);
         var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null)
         {
@@ -78,9 +78,6 @@ internal static class ServerProgress
             Detail = ServiceProgress.Words(culprit, missing.Count),
         };
     }
-
-    public static bool IsDone(Replica replica, ServiceSpec spec) =>
-        replica.State() == ReplicaState.Complete && spec.IsJob();
 
     // A copy takes as long as its data needs, and a failed one is soon tried again.
     private static ServiceProgress? FindDataWait(

@@ -12,7 +12,7 @@ public static class ServiceCounts
         Service = service,
         Asked = AskedSlots.Of(state, service).Count,
         Running = state.ReplicasOf(service.Id).All.Count(replica => IsRunning(service, replica)),
-        Completed = SlotsOfJob(state, service, r => r.State() == ReplicaState.Complete),
+        Completed = SlotsOfJob(state, service, r => r.IsDone(service.Spec)),
         Failed = SlotsOfJob(state, service, r => r.IsGivenUp(service.Spec.Restart)),
     };
 
@@ -64,12 +64,12 @@ public static class ServiceCounts
     private static bool IsFilled(ClusterState state, Service service, int slot) =>
         state.ReplicasOf(service.Id).Slot(slot).All.Any(replica =>
             (IsRunning(service, replica) && state.Nodes.GetValueOrDefault(replica.NodeId).Answers())
-            || (replica.SpecRevision == service.SpecRevision && ServerProgress.IsDone(replica, service.Spec)));
+            || (replica.SpecRevision == service.SpecRevision && replica.IsDone(service.Spec)));
 
     private static bool IsRunning(Service service, Replica replica) => replica.IsServing()
         && replica.Desired == DesiredState.DesiredRunning && replica.SpecRevision == service.SpecRevision;
 
     private static int SlotsOfJob(ClusterState state, Service service, Func<Replica, bool> counts) =>
-        !service.Spec.IsJob() ? 0 : state.ReplicasOf(service.Id).Slots.Values
+        !service.Spec.MayEnd() ? 0 : state.ReplicasOf(service.Id).Slots.Values
             .Count(slot => slot.Newest is { } newest && newest.SpecRevision == service.SpecRevision && counts(newest));
 }

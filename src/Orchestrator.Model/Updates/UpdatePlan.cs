@@ -102,5 +102,5 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
         .Select(peer => $"{peer.Id} is updated with it, and not all of its replicas serve").FirstOrDefault();
 
     private static bool IsWell(Service service, SlotReplicas slot) => slot.All.Any(replica => replica.IsServing())
-        || (service.Spec.IsJob() && slot.Newest?.State() == ReplicaState.Complete);
+        || slot.Newest?.IsDone(service.Spec) == true;
 }

@@ -20,6 +20,7 @@ public sealed class ExportTests
         "SecretSpec.content", "SecretSpec.version", "RouteSecret.version", "HttpRoute.certificate_version",
         "HttpRoute.options_port", "CronSpec.zone", "AutoUpdate.zone", "ServiceSpec.demanded_egress",
         "ServiceSpec.default_keys", "RolloutPolicy.default_keys", "RolloutPolicy.is_unwritten", "ServiceSpec.has_lease",
+        "RestartPolicy.is_unwritten",
         "ServiceSpec.raised", "Resources.memory_reservation_bytes", "Resources.cpuset_mems",
     ];
 

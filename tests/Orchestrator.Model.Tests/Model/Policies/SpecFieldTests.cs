@@ -58,7 +58,7 @@ public sealed class SpecFieldTests
         HttpProbe: port path scheme headers status
         GrpcProbe: port service
         Dependency: service condition required restart
-        RestartPolicy: condition delay_ms max_attempts window_ms
+        RestartPolicy: condition delay_ms max_attempts window_ms is_unwritten
         HttpRoute: path port certificate ordered options options_port
         RouteOptions: match allow rate_limit redirect cors max_body_bytes basic_auth forward_auth strip_prefix rewrite
         RouteOptions: add_prefix request_headers response_headers hsts compress sticky scheme backend_tls

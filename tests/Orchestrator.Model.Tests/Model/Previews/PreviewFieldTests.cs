@@ -84,7 +84,7 @@ public sealed class PreviewFieldTests
         kept JobSpec: parallelism deadline_ms
         replaced JobSpec: cron
         kept Dependency: service condition required restart
-        kept RestartPolicy: condition delay_ms max_attempts window_ms
+        kept RestartPolicy: condition delay_ms max_attempts window_ms is_unwritten
         replaced HttpRoute: host
         kept HttpRoute: path port options_port
         limited HttpRoute: certificate certificate_version ordered

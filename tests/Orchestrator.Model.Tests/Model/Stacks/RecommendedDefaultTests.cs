@@ -74,7 +74,7 @@ public sealed class RecommendedDefaultTests
 
         Assert.Equal(("compose.yaml", 3, "x-orc-defaults"), (error.File, error.Line, error.Field));
         Assert.Contains("`order: stop-first` and `failure_action: pause`", error.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain(advised.Spec!.Services, service => service.HasDefaults());
+        Assert.Empty(advised.Spec!.Services.SelectMany(RecommendedDefaults.Describe));
         Assert.DoesNotContain(
             before.Spec!.Services.Zip(advised.Spec.Services),
             pair => SpecDifference.ReplacesReplicas(pair.First, pair.Second));
