@@ -16,6 +16,9 @@ public static class RunStates
     /// they are not started again.</summary>
     public static bool IsJob(this ServiceSpec spec) => spec.IsScheduled() || (spec.Restart?.Condition ?? RestartCondition.Any) != RestartCondition.Any;
 
+    /// <summary>Returns whether the service has a port or a route, and so must keep running.</summary>
+    public static bool HasClients(this ServiceSpec spec) => spec.Job is null && spec.Ports.Count + spec.Http.Count > 0;
+
     /// <summary>Returns whether a program of the service can be done for good.</summary>
     public static bool MayEnd(this ServiceSpec spec) => spec.IsJob() || spec.Restart?.IsUnwritten == true;
 
@@ -40,7 +43,8 @@ public static class RunStates
     /// <summary>Returns whether a rollout needs no further proof from a slot whose program has ended with 0. The
     /// watch without <c>monitor</c> is only a guess, so it does not fail a worker that ends after each batch.</summary>
     public static bool HasWorked(this Service service, IEnumerable<Replica> slot) => service.Rests(slot)
-        || (service.History.Count > 0 && !service.Spec.IsJob() && service.PolicyOfRollout().MonitorMs == 0
+        || (service.History.Count > 0 && !service.Spec.IsJob() && !service.Spec.HasClients()
+            && service.PolicyOfRollout().MonitorMs == 0
             && FindCompleted(service, slot) is { Desired: DesiredState.DesiredRunning, Observed: var end } done
             && !slot.Any(later => later.SpecRevision != done.SpecRevision
                 && later.CreatedRevision > done.CreatedRevision)

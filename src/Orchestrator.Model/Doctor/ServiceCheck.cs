@@ -101,7 +101,9 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
                 Kind = RemedyKind.FindPlace,
             });
         if (Slots.Count(slot => slot.IsDone) == _asked.Count)
-            return Describe(new SlotTrouble(UnservedClients.Ended, UnservedClients.AdviseRestart(service))
+            return Describe(new SlotTrouble(
+                "its program has ended with exit code 0, and its restart policy does not start it again",
+                $"run `orc rollout restart {service.Id}`, and set `restart: always`")
             {
                 Kind = RemedyKind.Restart,
             });

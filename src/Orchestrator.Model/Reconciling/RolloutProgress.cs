@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -122,7 +123,7 @@ internal sealed class RolloutProgress
         if (view.Up.LastOrDefault(IsCurrent) is { } up && (up == newest || newest is null || !IsCurrent(newest)))
             return up.FailuresInRow > 0 && !(up.IsHealthy() && IsProven(up));
         return newest is not null && IsCurrent(newest) && view.Ended.Contains(newest)
-            && (newest.State() == ReplicaState.Orphaned || newest.IsLive() ? newest.FailuresInRow > 0 : RestartRule.IsFailure(newest, _service.Spec.Restart));
+            && (newest.State() == ReplicaState.Orphaned || newest.IsLive() ? newest.FailuresInRow > 0 : IsFailure(newest));
     }
 
     /// <inheritdoc cref="ReplicaProof.IsProven"/>
@@ -256,7 +257,7 @@ internal sealed class RolloutProgress
         if (view.Up.Count == 1)
             return IsCurrent(view.Up[0]) && view.Up[0].IsServing() && _proof.IsWatched(view.Up[0]);
         return view.Ended.LastOrDefault() is { } last && IsCurrent(last) && last.State() == ReplicaState.Complete
-            && !RestartRule.IsFailure(last, _service.Spec.Restart);
+            && !IsFailure(last);
     }
 
     private bool IsLateWith(List<SlotView> views) =>
@@ -347,10 +348,15 @@ internal sealed class RolloutProgress
             return _stray ?? $"no replica became ready within {Amount.Seconds(Deadline)}"
                 + ((_block ?? _failingJob) is { } cause ? $", because {cause}" : "");
         var (view, more) = (troubled.MinBy(v => v.Number)!, troubled.Count - 1);
-        var ended = view.Ended.LastOrDefault(r => IsCurrent(r) && RestartRule.IsFailure(r, _service.Spec.Restart));
+        var ended = view.Ended.LastOrDefault(r => IsCurrent(r) && IsFailure(r));
         return string.Create(CultureInfo.InvariantCulture, $"{_service.Name}.{view.Number} failed: {(ended is null ? "its node was lost" : RestartRule.Reason(ended))}")
             + (more > 0 ? string.Create(CultureInfo.InvariantCulture, $" (and {more} more)") : "");
     }
+
+    // The new version of a server has failed if it ends, even with 0 and a policy that leaves it there.
+    private bool IsFailure(Replica ended) => RestartRule.IsFailure(ended, _service.Spec.Restart)
+        || (IsJudged && WantsRollback && _service.Spec.HasClients() && ended.IsDone(_service.Spec)
+            && ended.Desired == DesiredState.DesiredRunning && !ReplicaLimits.RunsToItsEnd(_round.State, _service));
 
     private bool IsCurrent(Replica replica) => replica.SpecRevision == _service.SpecRevision;
 }

@@ -25,23 +25,17 @@ internal static class ServerProgress
         var missing = newest.FindAll(r => !r.IsServing() && !r.IsDone(service.Spec));
         var done = newest.Count(r => r.IsDone(service.Spec));
         var good = Math.Min(status.Asked - status.Lacking, status.Running - status.Misplaced + done);
-        var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null)
-        {
-            Serving = status.Serving, Warning = UnservedClients.Warn(status, done),
-        };
+        var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null) { Serving = status.Serving };
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
+        if (FindUnserved(status, found, newest, waiting) is { } unserved)
+            return unserved;
         if (FindDataWait(service, found, replicas, waiting) is { } moving)
             return moving;
         if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
-            && !service.IsPausedByFailure()
+            && !service.IsPausedByFailure() && !service.Spec.HasClients()
             && missing.TrueForAll(replica => service.HasWorked(SlotOf(replica, replicas))))
-            return found with
-            {
-                Good = status.Asked,
-                Detail = "it waits for its next run",
-                Warning = UnservedClients.WarnOfRestarts(status, missing.Exists(r => Loops(service, r, replicas))),
-            };
+            return found with { Good = status.Asked, Detail = "it waits for its next run" };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
         // Without `monitor`, a replica may fail until the services that it needs are there. A pause from before the
@@ -79,6 +73,26 @@ internal static class ServerProgress
         };
     }
 
+    // Such a service has all that it asks for, but its clients get no answer.
+    private static ServiceProgress? FindUnserved(
+        ServiceStatus status, ServiceProgress found, List<Replica> newest, WaitSoFar waiting)
+    {
+        var spec = status.Service.Spec;
+        if (status is { Asked: 0, Serving: 0, Service: { Spec.Mode: ServiceMode.Global, Rollout.Skipped: false } }
+            && !spec.IsScheduled() && (spec.HasClients() || status.Away > 0))
+            return found with
+            {
+                Outcome = waiting.IsLong ? Outcome.Failed : Outcome.Waiting,
+                Detail = "no active node can run it; `orc status` says why",
+            };
+        return !spec.HasClients() || newest.Find(replica => replica.IsDone(spec)) is not { } ended ? null : found with
+        {
+            Outcome = Outcome.Failed, Good = status.Serving, Culprit = ended,
+            Detail = $"{ReplicaText.Name(ended)} has a port or a route, but has ended with exit code 0; keep the "
+                + "program in the foreground, or make the service a job",
+        };
+    }
+
     // A copy takes as long as its data needs, and a failed one is soon tried again.
     private static ServiceProgress? FindDataWait(
         Service service, ServiceProgress found, IEnumerable<Replica> replicas, WaitSoFar waiting)
@@ -99,10 +113,6 @@ internal static class ServerProgress
         next.HasNoPlace() && spec.Container?.Mounts.Any(mount => mount.Standby?.MaxLossMs > 0) == true
         && SlotOf(next, replicas).Where(r => r.IsPlaced()).MaxBy(r => r.CreatedRevision)?.State()
             == ReplicaState.Orphaned;
-
-    private static bool Loops(Service service, Replica next, IEnumerable<Replica> replicas) =>
-        (next.FailuresInRow > 1 || next.WhyWaiting() == ReplicaReason.BackOff)
-        && !service.Rests(SlotOf(next, replicas));
 
     private static IEnumerable<Replica> SlotOf(Replica one, IEnumerable<Replica> replicas) =>
         replicas.Where(replica => (replica.ServiceId, replica.Slot) == (one.ServiceId, one.Slot));

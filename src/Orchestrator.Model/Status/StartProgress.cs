@@ -22,7 +22,7 @@ internal sealed class StartProgress(WatchStackResponse stack, AppliedChange chan
         Good = service.Asked,
         OnlyStarted = true,
         Warning = service.Outcome == Outcome.Failed || service.Culprit?.FailuresInRow > 0
-            ? $"service {service.Name} has started, but does not stay up: {service.Detail}" : service.Warning,
+            ? $"service {service.Name} has started, but does not stay up: {service.Detail}" : "",
     };
 
     private bool HasStarted(ServiceStatus status)

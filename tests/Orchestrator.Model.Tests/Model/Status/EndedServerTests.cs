@@ -6,41 +6,32 @@ namespace Orchestrator.Tests.Model.Status;
 
 public sealed class EndedServerTests
 {
-    private const string Reason = "its program has ended with exit code 0, and its restart policy does not start it "
-        + "again; run `orc rollout restart shop/web`, and set `restart: always`";
-
     private readonly FakeCluster _cluster = new FakeCluster();
 
     public EndedServerTests() => _cluster.AddNode("a");
 
-    [Theory, InlineData(RestartCondition.None), InlineData(RestartCondition.OnFailure)]
-    public void An_ended_server_is_up_with_a_warning(RestartCondition condition)
+    [Theory, InlineData(RestartCondition.None, 1), InlineData(RestartCondition.OnFailure, 3)]
+    public void An_ended_server_fails_the_apply(RestartCondition condition, int replicas)
     {
-        var verdict = EndOne(Web(1, condition, hasPort: true)).ToMessage();
+        var verdict = EndOne(Web(replicas, condition, hasPort: true));
 
-        Assert.Equal(VerdictState.Up, verdict.State);
-        Assert.Equal(["web: 1/1 up"], verdict.Services);
-        Assert.Equal([$"shop/web is down: {Reason}"], verdict.Warnings);
+        Assert.Equal(VerdictState.Failed, verdict.State);
+        Assert.Contains("web.1 has a port or a route, but has ended with exit code 0", verdict.Causes[0].Detail);
     }
 
     [Fact]
-    public void The_warning_counts_the_replicas_that_still_serve() => Assert.Equal(
-        [$"shop/web serves with only 2 of 3 replicas: {Reason}"],
-        EndOne(Web(3, RestartCondition.None, hasPort: true)).Warnings);
-
-    [Fact]
     public void A_program_without_clients_may_end() =>
-        Assert.Empty(EndOne(Web(1, RestartCondition.None, hasPort: false)).Warnings);
+        Assert.Equal(VerdictState.Up, EndOne(Web(1, RestartCondition.None, hasPort: false)).State);
 
     [Fact]
-    public void A_global_server_without_a_node_gets_a_warning()
+    public void A_global_server_without_a_node_fails_the_apply()
     {
         _cluster.Apply(new ServiceSpec(Web(1, RestartCondition.Any, hasPort: true))
         {
             Mode = ServiceMode.Global, Constraints = { "node.labels.edge==yes" },
         });
 
-        Assert.StartsWith("shop/web is down: no active node", Assert.Single(_cluster.AwaitVerdict().Warnings));
+        Assert.StartsWith("no active node", Assert.Single(_cluster.AwaitVerdict().Causes).Detail);
     }
 
     private static ServiceSpec Web(int replicas, RestartCondition condition, bool hasPort)
