@@ -22,7 +22,17 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
     public IEnumerable<ClusterEvent> Events => Applies().Concat(Nodes()).Concat(Alerts())
         .Concat(Changed(before.Services, after.Services).SelectMany(s => Of(s.Old, s.Now)))
         .Concat(Failures.Select(r => Of(r, EventKind.Crash, $"failed on {HostOf(r)}: {ReplicaText.Reason(r)}")))
-        .Concat(LeftFiles()).Concat(Moves()).Take(EventsMost);
+        .Concat(Ends()).Concat(LeftFiles()).Concat(Moves()).Take(EventsMost);
+
+    // Nobody has asked for the end of a program that is started again, or that has clients.
+    private IEnumerable<ClusterEvent> Ends() =>
+        from replica in _replicas
+        where replica.Now is { Desired: DesiredState.DesiredRunning, Observed.State: ReplicaState.Complete }
+            && replica.Old?.State() != ReplicaState.Complete
+        let service = after.Services.GetValueOrDefault(replica.Now.ServiceId)
+        where service is { Run: null } && (service.Spec.HasClients()
+            || !(replica.Now.IsDone(service.Spec) || service.Rests([replica.Now])))
+        select Of(replica.Now, EventKind.Crash, $"ended on {HostOf(replica.Now)}: exit code 0");
 
     private IEnumerable<ClusterEvent> Applies() =>
         (from history in Changed(before.Histories, after.Histories)
