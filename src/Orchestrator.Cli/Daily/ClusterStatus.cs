@@ -37,7 +37,7 @@ internal sealed record ClusterStatus(
             .OrderBy(status => status.Service.Id, StringComparer.Ordinal)
             .Select(status => new ServiceRow(
                 status, ServiceAddresses.Of(status.Service, seen.Nodes, replicas[status.Service.Id]))).ToList();
-        // Alerts stay for a while after their end, so they count only for a user who gets no findings.
+        // The alerts are up to a round older, so they count only for a user who gets no findings.
         var present = known?.Findings ?? alerts.Alerts.Where(alert => alert.EndedMs == 0).Select(a => a.Finding);
         var found = AlertRules.KeepHeaviest(present.Where(finding => !AlertRules.IsNotice(finding))).ToList();
         var unexplained = services.Where(row => !row.IsFine && !found.Exists(each => each.About == row.Service.Id));

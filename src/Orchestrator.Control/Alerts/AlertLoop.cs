@@ -23,8 +23,10 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
     private readonly ConcurrentDictionary<string, Sending> _results = [];
     private AlertTracker? _tracker;
 
-    public IReadOnlyList<Alert> Current =>
-        _tracker?.Current ?? [.. store.State.Alerts.Alerts.Where(a => a.EndedMs == 0)];
+    /// <summary>The problems whose causes are there now. Their alerts end later, so that a crash loop is one.
+    /// </summary>
+    public IReadOnlyList<Alert> Present =>
+        _tracker?.Present ?? [.. store.State.Alerts.Alerts.Where(a => a.EndedMs == 0)];
 
     public IEnumerable<Finding> Findings =>
         from channel in store.State.Alerts.Channels

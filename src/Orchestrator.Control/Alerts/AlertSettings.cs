@@ -20,7 +20,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
     {
         await store.ReadBarrierAsync(cancellation);
         var (book, rights, nowMs) = (store.State.Alerts, caller.Rights, proposals.NowMs);
-        var shown = loop.Current.Where(alert => rights.Has(Right.View, alert.Finding.Stack)
+        var shown = loop.Present.Where(alert => rights.Has(Right.View, alert.Finding.Stack)
             && alert.SinceMs >= EndedNames.FirstShownMs(store.State, rights, alert.Finding.Stack));
         var alerts = shown.Select(alert => new Alert
         {
