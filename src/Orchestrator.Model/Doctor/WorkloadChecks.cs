@@ -24,6 +24,12 @@ public static class WorkloadChecks
     public static IEnumerable<Finding> Unserved(ClusterState state, long nowMs) =>
         ServicesOf(state).Select(service => new ServiceCheck(state, service, nowMs).FindUnserved()).OfType<Finding>();
 
+    /// <summary>Returns a finding for each service that a fault keeps down, including a crash loop between its ends.
+    /// </summary>
+    public static IEnumerable<Finding> Outages(ClusterState state, long nowMs) =>
+        ServicesOf(state).Select(service => new ServiceCheck(state, service, nowMs).Find()).OfType<Finding>()
+            .Where(finding => finding.Outage);
+
     private static IEnumerable<Service> ServicesOf(ClusterState state) =>
         state.Services.Values.Where(service => !service.Removing && !service.Stopped && !service.IsEndedRun());
 

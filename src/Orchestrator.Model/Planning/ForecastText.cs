@@ -32,6 +32,7 @@ public static class ForecastText
     private static string Summarize(Finding concern) => concern.Subject switch
     {
         QuorumForecast.Subject => "the servers would have no quorum",
+        Forecaster.DownSubject => $"{concern.About} is down already",
         MemoryForecast.Subject => $"{concern.Machine} would lack memory",
         _ => $"{concern.About} would lose its majority",
     };

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 
@@ -10,6 +11,8 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
     /// <summary>The end of the reason of a service that waits only in an unlucky order of moves.</summary>
     public const string OrderCondition = ", if smaller replicas move first";
 
+    internal const string DownSubject = "down";
+
     private const string MembersSubject = "members";
 
     // Each replica that ends in turn costs a round of the reconciler.
@@ -18,6 +21,12 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
     private readonly RunningSlots _before = new RunningSlots(ImaginedCluster.Begin(state, facts));
 
     private List<MemberGroup> Systems => field ??= [.. MemberGroup.In(state)];
+
+    private List<Finding> PresentOutages => field ??=
+    [
+        .. WorkloadChecks.Outages(state, facts.NowMs).Where(outage => !PreviewNames.IsPreview(outage.Stack))
+            .Select(outage => new Finding(outage) { Subject = DownSubject }),
+    ];
 
     /// <summary>The machines fail at the same moment, and stay away.</summary>
     public Forecast Lose(MachineSet machines)
@@ -80,6 +89,7 @@ public sealed class Forecaster(ClusterState state, ForecastFacts facts)
         var waiting = forecast.Services.Where(fate => fate.Fate == Fate.Waits).ToDictionary(fate => fate.Service);
         foreach (var system in Systems)
             Judge(system, waiting, forecast);
+        forecast.Concerns.Add(PresentOutages.Where(outage => !forecast.Outages.Contains(outage.About)));
         forecast.Survives = forecast.Outages.Count + forecast.Concerns.Count == 0;
         forecast.Summary = ForecastText.Summarize(forecast);
         // A lost image matters at once only if a successor needs it, and that service waits then.

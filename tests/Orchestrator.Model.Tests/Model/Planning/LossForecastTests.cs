@@ -36,13 +36,14 @@ public sealed class LossForecastTests
     }
 
     [Fact]
-    public void A_replica_that_waits_already_is_no_cost_of_the_loss()
+    public void A_service_that_is_down_already_is_no_cost_of_the_loss_but_ends_the_survival()
     {
         var cluster = StartOnA(Specs.Service("huge").Reserve(0, 65_536), Specs.Service("web"));
 
         var forecast = cluster.Without("a");
 
-        Assert.Equal(("Stays 0/0", true), (forecast.Brief("huge"), forecast.Survives));
+        Assert.Equal(("Stays 0/0", false), (forecast.Brief("huge"), forecast.Survives));
+        Assert.Equal("shop/huge is down already", forecast.Summary);
     }
 
     [Fact]
