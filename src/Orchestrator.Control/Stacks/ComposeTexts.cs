@@ -61,7 +61,8 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         {
             Revision = done.Revision, Actions = { done.Actions }, Warnings = { warnings, done.Warnings },
             Preview = done.Preview,
-            Verdict = project.Wait ? await watches.JudgeAsync(wait, cancellation).LastAsync(cancellation) : null,
+            Verdict = project.Wait
+                ? await watches.JudgeAsync(wait, cancellation, done.Kept).LastAsync(cancellation) : null,
         };
     }
 

@@ -59,11 +59,13 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
     }
 
     /// <summary>Returns each new verdict on an apply, up to the final one.</summary>
+    /// <param name="kept">The services that the apply has left alone.</param>
     public async IAsyncEnumerable<StackVerdict> JudgeAsync(
-        AwaitStackRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+        AwaitStackRequest request, [EnumeratorCancellation] CancellationToken cancellation,
+        IEnumerable<string>? kept = null)
     {
         using var stop = await BeginAsync(cancellation);
-        var (judge, began) = (CreateJudge(request), time.GetTimestamp());
+        var (judge, began) = (CreateJudge(request, kept ?? []), time.GetTimestamp());
         for (StackVerdict? sent = null; sent is null or { State: VerdictState.Waiting };)
         {
             await Task.Delay(sent is null ? TimeSpan.Zero : s_tick, time, stop.Token);
@@ -78,14 +80,18 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
         ? throw Refusals.Invalid($"timeoutMs is {timeoutMs}; it must be 0 to {int.MaxValue}")
         : timeoutMs == 0 ? null : TimeSpan.FromMilliseconds(timeoutMs);
 
-    private StackJudge CreateJudge(AwaitStackRequest request)
+    private StackJudge CreateJudge(AwaitStackRequest request, IEnumerable<string> kept)
     {
         var state = store.State;
         var applies = StackCalls.AppliesOf(state, request.Stack);
         var revision = request.Revision > 0 ? request.Revision : state.Stacks[request.Stack].Revision;
         var apply = applies.LastOrDefault(a => a.Revision <= revision && revision <= state.Revision)
             ?? throw Refusals.NotFound($"stack {request.Stack} has no apply with the revision {revision}");
-        return new(request.Stack, new(revision, apply.Spec), LimitOf(request.TimeoutMs), StackJudge.UsualSettle);
+        var change = AppliedChange.Of(new ApplyStackResponse
+        {
+            Revision = revision, Resolved = apply.Spec, Kept = { kept },
+        });
+        return new(request.Stack, change, LimitOf(request.TimeoutMs), StackJudge.UsualSettle);
     }
 
     private async Task<CancellationTokenSource> BeginAsync(CancellationToken cancellation)

@@ -44,7 +44,13 @@ internal sealed class BridgedCall(HttpContext context, ApiMethod method, CallInv
             await AnswerAsync(await call.ResponseStream.ReadAllAsync().SingleAsync());
     }
 
-    private Task AnswerAsync(IMessage answer) => Bridge.WriteAsync(context.Response, JsonMessages.Format(answer));
+    private Task AnswerAsync(IMessage answer)
+    {
+        // A script that looks only at the status must not take a failed release for a good one.
+        if (answer is ApplyStackResponse { Verdict.State: not VerdictState.Up })
+            context.Response.StatusCode = StatusCodes.Status424FailedDependency;
+        return Bridge.WriteAsync(context.Response, JsonMessages.Format(answer));
+    }
 
     private async Task<IMessage> ReadAsync()
     {
