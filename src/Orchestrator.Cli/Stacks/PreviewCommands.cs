@@ -82,6 +82,10 @@ internal static class PreviewCommands
         async Task<List<PreviewStatus>> FindAllAsync(Session session, ParseResult parse, CancellationToken stop)
         {
             var all = await ListAsync(session, parse.GetValue(parent), stop);
+            var missing = parse.GetRequiredValue(names).Where(name => Find(all, name) is null).ToList();
+            if (parse.GetValue(force) && missing.Count > 0)
+                await CheckParentsAsync(
+                    session, missing.Select(name => parse.GetValue(parent) ?? PreviewNames.ParentOf(name)), stop);
             return parse.GetRequiredValue(names)
                 .Select(name => Find(all, name) ?? (parse.GetValue(force) ? null : throw Missing(name)))
                 .OfType<PreviewStatus>().Distinct().ToList();
@@ -106,6 +110,14 @@ internal static class PreviewCommands
                 : string.Concat(ends.Select(DescribeEnd)));
             return ExitCode.Done;
         });
+    }
+
+    // With a misspelled parent, a pipeline would leave all its previews running.
+    private static async Task CheckParentsAsync(Session session, IEnumerable<string?> parents, CancellationToken stop)
+    {
+        var stacks = await session.Api.ListStacksAsync(new ListStacksRequest(), cancellationToken: stop);
+        if (parents.OfType<string>().Except(stacks.Stacks.Select(stack => stack.Name)).FirstOrDefault() is { } unknown)
+            throw new RefusedException($"there is no stack '{Text.OneLine(unknown)}'; `orc stack ls` lists them");
     }
 
     private static string DescribeEnd(PreviewStatus preview) => preview switch
