@@ -13,7 +13,7 @@ internal sealed class FollowedStacks(Proposals proposals)
 {
     private const string ImageField = "image: ";
 
-    /// <summary>Resolves a stack. A commit looks up the tags of only those services that it changes, and only the
+    /// <summary>Resolves a stack. A commit looks up only the tags of the services that it changes, and only the
     /// resolved spec shows which these are.</summary>
     public static async Task<ResolvedStack> ResolveAsync(
         ImageHints hints, StackSpec? spec, ClusterState state, Caller caller,
@@ -23,7 +23,10 @@ internal sealed class FollowedStacks(Proposals proposals)
         var stack = await resolve(held);
         if (held.Held.Count == 0)
             return stack;
-        var unchanged = spec!.Services.ExceptBy(GitRuns.FindEdited(stack.State, stack.Spec), service => service.Name);
+        var edited = spec!.Services.IntersectBy(GitRuns.FindEdited(stack.State, stack.Spec), service => service.Name);
+        // A web server and its worker share an image, and must stay on one release.
+        var images = edited.Select(service => service.Container?.Image).ToHashSet();
+        var unchanged = spec.Services.Where(service => !images.Contains(service.Container?.Image));
         var fewer = Hold(hints, unchanged, state, caller);
         return fewer.Held.Count == held.Held.Count ? stack : await resolve(fewer);
     }
