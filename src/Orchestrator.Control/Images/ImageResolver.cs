@@ -19,6 +19,7 @@ namespace Orchestrator.Control.Images;
 internal sealed class ImageResolver(RegistryClient registry)
 {
     private static readonly TimeSpan s_reportPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PushLookupLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// The time to wait for a registry if an earlier digest of the image is known. After that, the earlier digest is
@@ -190,8 +191,9 @@ internal sealed class ImageResolver(RegistryClient registry)
             reference = reference.WithDigest(running);
         if (nodes.FindInRegistry(reference, service) is { } registered)
             return registered;
-        // If a user gave this name to an image on a node, that image is used and not the registry's, as in Docker.
-        if (!hints.FromRegistry.Contains(service.Name) && nodes.FindMade(reference, service.Platform) is { } made)
+        // If a user gave this name to an image on a node, that image is used until a later one is pushed.
+        if (!hints.FromRegistry.Contains(service.Name) && nodes.FindMade(reference, service.Platform) is { } made
+            && !await IsPushedLaterAsync(service, reference, made.Found, nodes, questions, cancellation))
             return nodes.AnswerWith(
                 made.Found, service, known?.Container.ImageDigest == made.Found.Image.Digest ? null : made.Warning);
         if (hints.Unbuilt.Contains(service.Name))
@@ -226,6 +228,30 @@ internal sealed class ImageResolver(RegistryClient registry)
                 ?? $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
             return AsFallback(known is not null ? KeepKnownDigest(service, known, reason)
                 : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason)));
+        }
+    }
+
+    // A registry does not tell the time of a push, so the time of the image's build stands for it. Nobody can push to
+    // the official names of Docker Hub, which are also those of local builds.
+    private static async Task<bool> IsPushedLaterAsync(
+        ServiceSpec service, ImageReference reference, FoundImage made, ImagesOfNodes nodes, ImageQuestions questions,
+        CancellationToken cancellation)
+    {
+        if (!reference.ShortName.Contains('/') || nodes.IsOfCluster(reference))
+            return false;
+        var madeMs = ImagesOfNodes.MadeMsOf(made, reference);
+        async Task<bool> AskAsync() => await questions.DigestOf(reference) is var digest
+            && digest.ToString() != made.Image.Digest
+            && (await questions.ConfigOf(reference.WithDigest(digest), service.Platform)).Config.Created
+                ?.ToUnixTimeMilliseconds() > madeMs;
+        try
+        {
+            return await AskAsync().WaitAsync(PushLookupLimit, cancellation);
+        }
+        catch (Exception e) when (e is RegistryException or TimeoutException or Grpc.Core.RpcException)
+        {
+            // Many such names were never pushed. But a service that has left the build must not return to it.
+            return nodes.WasPulledSince(service.Container.Image, madeMs);
         }
     }
 

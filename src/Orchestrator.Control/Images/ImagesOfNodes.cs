@@ -11,12 +11,12 @@ internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nod
 {
     /// <summary>Finds an image of the cluster's own registry.</summary>
     /// <returns>The image, or an error if the registry lacks it. Null if the name belongs to another registry, or if a
-    /// node has a local image of this name that was not pushed.</returns>
+    /// node has a later image of this name that was not pushed.</returns>
     public ImageAnswer? FindInRegistry(ImageReference reference, ServiceSpec service)
     {
         if (RegistryNames.Find(state, reference.ToString()) is not { } name)
             return null;
-        if (PlatformImages.Find(state, name, service.Platform) is { } image)
+        if (PlatformImages.Find(state, name, service.Platform) is { } image && !IsBuiltAfter(name, reference, service))
             return new(name.Digest, ImageConfig.VolumesBeside(image.Volumes, UnnamedVolumes.Targets(service)))
             {
                 Platforms = [.. PlatformImages.PlatformsOf(state, name.Repository, name.Digest)],
@@ -40,6 +40,21 @@ internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nod
             : $"exists in two versions: that of node {HostnameOf(found.NodeId)} is used, and node {HostnameOf(other)} "
                 + "has an older one");
     }
+
+    /// <summary>Returns whether the name belongs to the cluster's own registry, or to a preview.</summary>
+    public bool IsOfCluster(ImageReference reference) => RegistryNames.Find(state, reference.ToString()) is not null
+        || PreviewNames.StackOfImage(reference.ToString()) is not null;
+
+    /// <summary>Returns when a node gave this name to the image.</summary>
+    public static long MadeMsOf(FoundImage made, ImageReference reference) =>
+        made.Image.Names.First(name => name.Name == reference.ToString()).MadeMs;
+
+    /// <summary>Returns whether a service has got an image with this name from a registry since a time.</summary>
+    public bool WasPulledSince(string image, long sinceMs) => state.Services.Values.Any(service =>
+        service.Spec.Container is { ImageDigest.Length: > 0 } container && container.Image == image
+        && service.Rollout is { RolledBack: 0, IsRestart: false } rollout && rollout.StartedMs > sinceMs
+        && !MadeImages.Has(state, container.ImageDigest) && !nodes.Values.SelectMany(node => node.Images)
+            .Any(copy => copy.Digest == container.ImageDigest && copy.Names.Any(name => name.MadeMs > 0)));
 
     /// <summary>Finds a copy of the image on any node, also one that the node pulled from a registry.</summary>
     public FoundImage? FindCopy(ImageReference reference, string platform) =>
@@ -82,6 +97,10 @@ internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nod
     public string ReasonFor(FoundImage copy, string reason) =>
         $"could not be looked up in its registry, so the version that node {HostnameOf(copy.NodeId)} has is used: "
         + $"{reason}";
+
+    private bool IsBuiltAfter(RegistryName name, ImageReference reference, ServiceSpec service) =>
+        FindMade(reference, service.Platform) is var (made, _) && made.Image.IsMade
+        && MadeMsOf(made, reference) > RegistryNames.FindPushMs(state, name);
 
     private string HostnameOf(string nodeId) => state.Nodes.GetValueOrDefault(nodeId)?.Hostname ?? nodeId;
 }
