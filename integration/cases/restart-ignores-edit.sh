@@ -1,14 +1,21 @@
 #!/usr/bin/env bash
 # A user edits a mounted file of the project, and restarts its service, as with Compose.
-# Right: the restart names `orc apply`, but only after an edit.
+# Right: the service has the new file and keeps its scale. If the file cannot be sent by itself, the restart fails.
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
 cluster 1
-laptop sh -c 'echo old-setting >app.conf'
-apply <<<"services: { web: { $idle, volumes: ['./app.conf:/etc/app.conf:ro'] } }"
-must orc restart web
-! grep -q 'orc apply' <<<"$said" || wrong "the restart names the apply, although nothing was edited"
-laptop sh -c 'echo new-setting >app.conf'
-must orc restart web
-grep -q 'orc apply' <<<"$said" || wrong "the service keeps the old file, and the restart does not say so"
-right "the restart names the apply"
+file() { echo "services: { web: { $idle, environment: { MODE: $1 }, volumes: ['./app.conf:/etc/app.conf:ro'] } }"; }
+seen() { inside shop/web.2 'echo $MODE $(cat /etc/app.conf)'; }
+laptop sh -c 'echo old >app.conf'
+apply < <(file first)
+must orc service scale shop/web=2 --wait
+laptop sh -c 'echo new >app.conf'
+as_before orc restart web
+[ "$(seen)" = 'first new' ] || wrong "after the restart, the second replica has '$(seen)'"
+write < <(file second)
+as_before orc compose restart
+[ "$(seen)" = 'first new' ] || wrong "the restart has deployed an edit of the compose file"
+laptop sh -c 'echo newer >app.conf'
+said=$(orc restart web 2>&1) && wrong "the restart succeeds, and the service has '$(seen)'"
+grep -q 'orc up -d web' <<<"$said" || wrong "the restart names no remedy: $(errors)"
+right "the restart sends the file, or fails"

@@ -1,3 +1,7 @@
+using System.CommandLine;
+using Orchestrator.Cli.Options;
+using Orchestrator.Model;
+
 namespace Orchestrator.Cli.Calls;
 
 /// <summary>Knows the compose file of the current directory. The commands for containers are in a lower layer than the
@@ -7,6 +11,8 @@ internal interface IProjectView
     /// <summary>Adds the project's stack to the name of one of its services, if another stack has it, too.</summary>
     Task<string> CompleteAsync(Session session, string name, CancellationToken stop);
 
-    /// <summary>Says so if a run of the service would lack what the project has got since its last apply.</summary>
-    Task NoteOldRunAsync(Session session, string service, CancellationToken stop);
+    /// <summary>Starts a run of a service, with the edits and builds that its project has got since the last apply.
+    /// </summary>
+    Task<StartRunResponse> StartRunAsync(
+        Session session, ParseResult parse, ConsentOptions consent, StartRunRequest request, CancellationToken stop);
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -9,7 +8,7 @@ using Orchestrator.Model.Status;
 namespace Orchestrator.Cli.Composing;
 
 /// <summary>Implements <c>orc compose stop</c>, <c>start</c> and <c>restart</c>. They take the services as they were
-/// deployed, and ignore edits of the file.</summary>
+/// deployed, and ignore edits of the compose file.</summary>
 internal static class SwitchCommands
 {
     public static Command Stop(Shell shell)
@@ -49,12 +48,9 @@ internal static class SwitchCommands
         IdleFlags.AddTo(command, "--timeout -t=", "--no-deps");
         return shell.On(command, async (session, parse, stop) =>
         {
-            var (names, compose) = (parse.GetValue(services) ?? [], new ComposeOptions());
-            var project = await DeployedProject.ReadAsync(session, parse, compose, names, stop);
-            var chosen = project.Find(names);
-            await new UnappliedEdits(session, compose, parse)
-                .NoteAsync(chosen, name => $"`orc compose up -d {name}` deploys them", stop);
-            var byStop = chosen.ToLookup(service => service.Stopped);
+            var names = parse.GetValue(services) ?? [];
+            var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), names, stop);
+            var byStop = project.Find(names).ToLookup(service => service.Stopped);
             return await RenewAsync(session, parse, project, [.. byStop[true]], [.. byStop[false]], stop);
         });
     }
@@ -78,11 +74,8 @@ internal static class SwitchCommands
         var steps = project.Services.SelectMany(service => StartSteps.Of(service.Spec)).ToList();
         restarted.RemoveAll(service => steps.Contains(service.Name) || service.Spec.IsScheduled());
         var revision = stopped.Count > 0 ? await StartAsync(session, stopped, stop) : 0;
-        foreach (var service in restarted)
-        {
-            var request = new SteerRolloutRequest { Service = service.Id, Verb = RolloutVerb.RolloutRestart };
-            revision = await RolloutCommands.SteerAsync(session, parse, new ConsentOptions(), request, stop);
-        }
+        if (restarted.Count > 0)
+            revision = await new ServiceRestarts(session, parse, parse).RunAsync(restarted, stop);
         var names = stopped.Concat(restarted).Select(service => service.Name).ToList();
         return names.Count == 0 ? ExitCode.Done
             : await project.AwaitStartsAsync(session.ForProgress(), new AppliedChange(revision), names, stop);

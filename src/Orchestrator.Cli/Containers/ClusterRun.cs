@@ -28,10 +28,11 @@ internal sealed class ClusterRun(IProjectView? project)
         Flag.Size("--reserve-memory", "with --cluster: memory to reserve on the node");
     private readonly Option<long?> _cpus = Flag.Parsed<long?>(
         "--reserve-cpus", "N", "with --cluster: cores to reserve on the node", LimitOptions.ParseCpus);
+    private readonly ConsentOptions _consent = new ConsentOptions();
 
     public void AddTo(Command command)
     {
-        foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus })
+        foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus, _consent.Accept })
             command.Add(option);
     }
 
@@ -53,16 +54,20 @@ internal sealed class ClusterRun(IProjectView? project)
     {
         var service = parse.GetValue(_service);
         var local = options.Read(parse, service is null ? words : ["", .. words]);
-        Check(parse, options, local);
+        Check(parse, options, local, isAttached: service is not null && !detached);
         if (service is not null && !await HasNetworkAsync(session, service, local, cancellation))
             throw new RefusedException(
                 "--network and --network-alias: a run has the networks of its service; leave them out", ExitCode.Usage);
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
         try
         {
-            if (service is not null && project is not null)
-                await project.NoteOldRunAsync(session, service, cancellation);
-            return await StartAsync(session, request, detached, cancellation);
+            if (service is null || project is null)
+                return await StartAsync(session, request, detached, cancellation);
+            var container = request.Spec.Container;
+            (container.Tty, request.Attached) = (container.Tty && session.Streams.IsPersonal, !detached);
+            var streams = new ExecStart { Attach = true, Interactive = container.StdinOpen, Tty = container.Tty };
+            var answer = await project.StartRunAsync(session, parse, _consent, request, cancellation);
+            return await FollowAsync(session, request, answer, detached, streams);
         }
         catch (RpcException e) when (!ServerChannel.IsServersFault(e) && !cancellation.IsCancellationRequested)
         {
@@ -70,16 +75,20 @@ internal sealed class ClusterRun(IProjectView? project)
         }
     }
 
-    public static async Task<int> StartAsync(Session session, StartRunRequest request, bool detached, CancellationToken cancellation)
+    public static async Task<int> StartAsync(Session session, StartRunRequest request, bool detached, CancellationToken cancellation) =>
+        await FollowAsync(
+            session, request, await session.Api.StartRunAsync(request, cancellationToken: cancellation), detached, null);
+
+    private static async Task<int> FollowAsync(
+        Session session, StartRunRequest request, StartRunResponse answer, bool detached, ExecStart? streams)
     {
-        var answer = await session.Api.StartRunAsync(request, cancellationToken: cancellation);
         session.Warn(answer.Warnings);
         if (detached)
         {
             session.Out.WriteLine(answer.Run);
             return ExitCode.Done;
         }
-        using var follow = new RunFollow(session, answer.Run, request.Remove);
+        using var follow = new RunFollow(session, answer.Run, request.Remove) { Streams = streams };
         return await follow.RunAsync();
     }
 
@@ -102,11 +111,12 @@ internal sealed class ClusterRun(IProjectView? project)
 
     // Refuses options of `orc run` that need this machine or its terminal, or that have no meaning for a run in the
     // cluster.
-    private static void Check(ParseResult parse, SpecOptions options, LocalSpec local)
+    private static void Check(ParseResult parse, SpecOptions options, LocalSpec local, bool isAttached)
     {
         var refused = new (bool IsAsked, string Why)[]
         {
-            (parse.GetValue(options.Interactive) || parse.GetValue(options.Tty), "-i and -t: a run in the cluster has no input; start one with -d and use orc exec -it"),
+            (!isAttached && (parse.GetValue(options.Interactive) || parse.GetValue(options.Tty)),
+                "-i and -t: this run has no input; start it with -d and use orc exec -it"),
             (local.Ports.Count > 0 || parse.GetValue(options.PublishAll), "-p: a run publishes no ports; make it a service of a stack"),
             (local.Restart.Policy != LocalRestartPolicy.Never, "--restart: a run ends once; make it a service of a stack"),
             (local.VolumesFrom.Count > 0 || local.Network.StartsWith("container:", StringComparison.Ordinal),

@@ -73,14 +73,7 @@ internal static class RestartCommand
     {
         var known = await ServiceNames.ReadAsync(session, cancellation);
         var services = names.Select(known.Find).SelectMany(ChooseServices).DistinctBy(service => service.Id).ToList();
-        await new UnappliedEdits(session, new ComposeOptions(), null)
-            .NoteAsync(services, _ => "`orc apply` deploys them", cancellation);
-        var revision = 0UL;
-        foreach (var service in services)
-        {
-            var request = new SteerRolloutRequest { Service = service.Id, Verb = RolloutVerb.RolloutRestart };
-            revision = await RolloutCommands.SteerAsync(session, parse, new ConsentOptions(), request, cancellation);
-        }
+        var revision = await new ServiceRestarts(session, parse, null).RunAsync(services, cancellation);
         return await ServiceWaits.RunAsync(
             waits ? services : [], revision,
             (stack, change) => new StackWait(session, stack, change, null, StackJudge.UsualSettle)

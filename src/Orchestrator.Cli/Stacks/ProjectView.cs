@@ -1,4 +1,7 @@
+using System.CommandLine;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -7,11 +10,35 @@ internal sealed class ProjectView : IProjectView
     public Task<string> CompleteAsync(Session session, string name, CancellationToken stop) =>
         ServiceNames.CompleteAsync(session, name, stop);
 
-    public async Task NoteOldRunAsync(Session session, string service, CancellationToken stop)
+    public async Task<StartRunResponse> StartRunAsync(
+        Session session, ParseResult parse, ConsentOptions consent, StartRunRequest request, CancellationToken stop)
     {
-        if (ComposeOptions.FindStack(session) is not null
-            && (await ServiceNames.ReadAsync(session, stop)).TryFind(service) is { IsStack: false } found)
-            await new UnappliedEdits(session, new ComposeOptions(), null).NoteAsync(
-                [found.Services[0].Service], name => $"`orc compose run {name}` takes the project's", stop);
+        var service = ComposeOptions.FindStack(session) is not null
+            && (await ServiceNames.ReadAsync(session, stop)).TryFind(request.Service) is { IsStack: false } found
+            ? found.Services[0].Service : null;
+        var edits = service is null ? null
+            : await UnappliedEdits.FindAsync(session, new ComposeOptions { AsksCluster = true }, null, [service], stop);
+        if (edits is not null && TakesProject(session, service!, edits))
+        {
+            var apply = new ProjectApply(session, parse, consent, edits.Files);
+            var project = apply.RequestFor(new ApplyScope { Services = { service!.Name }, KeepsDigests = true }, []);
+            return await apply.StartRunAsync(new StartRunRequest(request) { Service = "", Project = project }, stop);
+        }
+        return await session.Api.StartRunAsync(request, cancellationToken: stop);
+    }
+
+    // The usual file of a directory may lead to another database than the files from which the stack was applied.
+    private static bool TakesProject(Session session, Service service, UnappliedEdits edits)
+    {
+        var differs = edits.HasOtherSettings(service) || edits.HasEditedFiles(service);
+        if (!differs || edits.Plan.ProjectMatch != ProjectMatch.None)
+            return differs;
+        var remedy = $"`orc compose run {service.Name}` takes the project, with the -f and --env-file of its apply";
+        if (edits.HasNewerImage(service))
+            throw new RefusedException(
+                $"service {service.Name} has a newer image, but its stack was not applied from these files; {remedy}",
+                ExitCode.NotMade);
+        session.Note($"service {service.Name} runs as it was deployed; {remedy}");
+        return false;
     }
 }

@@ -2,61 +2,99 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Execution;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Stacks;
 
-/// <summary>Tells a user that a command takes a service as it was deployed, although the project has changed. It only
-/// advises, so each failure ends it without a word.</summary>
-/// <param name="parse">Null if the command has no options for compose files.</param>
-internal sealed class UnappliedEdits(Session session, ComposeOptions compose, ParseResult? parse)
+/// <summary>Tells what the project of the current directory has for some services that the cluster lacks.</summary>
+internal sealed record UnappliedEdits(ComposeResult Files, PlanStackResponse Plan)
 {
-    private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(30);
 
-    /// <param name="advise">Returns the way out for the name of a service.</param>
-    public async Task NoteAsync(IReadOnlyList<Service> services, Func<string, string> advise, CancellationToken stop)
+    /// <summary>Returns null if this directory has no project with these services, or the user may not deploy.
+    /// </summary>
+    /// <param name="parse">Null if the command has no options for compose files.</param>
+    public static async Task<UnappliedEdits?> FindAsync(
+        Session session, ComposeOptions compose, ParseResult? parse, IEnumerable<Service> services,
+        CancellationToken stop)
     {
         using var limit = new TimeLimit(PlanTimeout, stop);
         try
         {
             var stack = compose.FindProject(session, parse)?.Stack;
             var own = services.Where(service => service.Stack == stack).ToList();
-            if (own.Count == 0 || await PlanAsync(own, limit.Token) is not { } plan)
-                return;
-            foreach (var service in own)
-                if (Describe(plan, service) is { } difference)
-                    session.Note($"service {service.Name} keeps its deployed {difference}; {advise(service.Name)}");
+            return own.Count == 0 ? null : await PlanAsync(
+                session, compose.ReadQuietly(session, parse, own.ConvertAll(each => each.Name)), own, limit.Token);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            return null;
         }
         catch (Exception e) when (!stop.IsCancellationRequested
             && e is RpcException or RefusedException or IOException or OperationCanceledException)
         {
-            // The user may lack the right to deploy, or the file may be broken.
+            session.Note("the services are taken as they were deployed, because `orc plan` fails in this directory");
+            return null;
         }
     }
 
-    private static string? Describe(PlanStackResponse plan, Service service)
+    /// <summary>Returns whether the same name of the service's image has been built or pulled anew.</summary>
+    public bool HasNewerImage(Service service) => FindNext(service)?.Container is { ImageDigest.Length: > 0 } next
+        && next.Image == service.Spec.Container.Image && next.ImageDigest != service.Spec.Container.ImageDigest;
+
+    /// <summary>Returns whether a mounted file, a secret or a config of the service has another content.</summary>
+    public bool HasEditedFiles(Service service)
     {
-        if (plan.Resolved?.Services.FirstOrDefault(each => each.Name == service.Name)?.Container is not { } next)
-            return null;
+        if (FindNext(service)?.Container is not { } next)
+            return false;
         var paths = next.Mounts.Select(mount => mount.Files?.Path).ToList();
-        var isEdited = plan.Actions.Any(action => action.Kind == "directory" ? paths.Contains(action.Name)
-            : action is { Kind: "service", Verb: PlannedVerb.Replace } && action.Name == service.Name);
-        if (next.ImageDigest.Length > 0 && next.ImageDigest != service.Spec.Container.ImageDigest)
-            return "image, although the project has another one, or has built or pulled a newer one";
-        return isEdited ? "files and settings, although the project has other ones" : null;
+        var deployed = VersionsIn(service.Spec.Container).ToLookup(each => each.Name, each => each.Version);
+        return Plan.Actions.Any(action => action.Kind == "directory" && paths.Contains(action.Name))
+            || VersionsIn(next).Any(each => deployed.Contains(each.Name) && !deployed[each.Name].Contains(each.Version));
     }
 
-    private async Task<PlanStackResponse?> PlanAsync(List<Service> services, CancellationToken stop)
+    /// <summary>Returns whether anything but the contents of files would change.</summary>
+    public bool HasOtherSettings(Service service) =>
+        FindNext(service) is { } next && !SettingsOf(next).Equals(SettingsOf(service.Spec));
+
+    private static async Task<UnappliedEdits?> PlanAsync(
+        Session session, ComposeResult files, List<Service> services, CancellationToken stop)
     {
-        var files = compose.ReadQuietly(session, parse, services.ConvertAll(service => service.Name));
-        var names = services.Select(each => each.Name).Intersect(files.Spec?.Services.Select(each => each.Name) ?? []);
-        var request = new PlanStackRequest { Scope = new ApplyScope { Services = { names }, KeepsDigests = true } };
+        var specs = files.Spec?.Services ?? throw new RefusedException("the files have errors");
+        var request = new PlanStackRequest { Scope = new ApplyScope { KeepsDigests = true } };
+        foreach (var (spec, service) in specs.Join(services, each => each.Name, each => each.Name, ValueTuple.Create))
+        {
+            // Neither a restart nor a run undoes a scale.
+            spec.Replicas = service.Spec.Replicas;
+            request.Scope.Services.Add(spec.Name);
+        }
         if (request.Scope.Services.Count == 0)
             return null;
         (request.Spec, request.Files, request.Project) = (files.Spec, new OfferedProject(files).Offer, files.Facts);
         request.Unbuilt.Add(files.Builds.Select(build => build.Service));
         request.KeepsStored = files.KeepsStored;
-        return await session.Api.PlanStackAsync(request, cancellationToken: stop);
+        return new UnappliedEdits(files, await session.Api.PlanStackAsync(request, cancellationToken: stop));
     }
+
+    private static IEnumerable<(string Name, string Version)> VersionsIn(ContainerSpec container) =>
+        container.Mounts.Where(mount => mount.Files is not null).Select(mount => (mount.Target, mount.Files.Version))
+            .Concat(container.Secrets.Select(secret => (secret.Target, secret.Version)));
+
+    private static ServiceSpec SettingsOf(ServiceSpec service)
+    {
+        var spec = service.WithoutDemands().WithoutDefaults().Clone();
+        spec.ImagePlatforms.Clear();
+        foreach (var mount in spec.Container.Mounts)
+            mount.Files?.Version = "";
+        foreach (var secret in spec.Container.Secrets)
+            secret.Version = "";
+        return spec;
+    }
+
+    private ServiceSpec? FindNext(Service service) => service.Stack != Files.Spec!.Name ? null
+        : Plan.Resolved?.Services.FirstOrDefault(each => each.Name == service.Name);
 }

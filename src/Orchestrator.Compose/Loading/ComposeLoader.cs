@@ -116,8 +116,9 @@ public static class ComposeLoader
         };
         var result = Read(merged, request, draft, Lookup, report);
         result.Facts.IsNamedByDirectory = StackName.IsOfDirectory(roots, request.StackName, variables.Find);
+        result.Facts.Files = string.Join(' ', files.Select(Path.GetFileName));
         if (StackName.IsFixed(roots, request.StackName, variables.Find))
-            result.Facts.NamedBy = string.Join(' ', files.Select(Path.GetFileName));
+            result.Facts.NamedBy = result.Facts.Files;
         return result with { LocalDirectory = request.Directory, WrittenName = StackName.FindWritten(roots)?.Value };
     }
 

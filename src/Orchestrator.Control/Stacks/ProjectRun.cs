@@ -40,7 +40,6 @@ internal sealed class ProjectRun(StartRunRequest request, StackCalls stacks, Pro
         var targets = request.Spec.Container.Mounts.Select(mount => mount.Target).ToList();
         foreach (var hidden in service.Container.Mounts.Where(mount => targets.Contains(mount.Target)).ToList())
             service.Container.Mounts.Remove(hidden);
-        (service.Container.Tty, service.Container.StdinOpen) = (false, false);
         return service;
     }
 

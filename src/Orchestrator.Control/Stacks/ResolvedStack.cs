@@ -114,6 +114,8 @@ internal sealed record ResolvedStack(
         var known = State.Stacks.GetValueOrDefault(Spec.Name)?.Project;
         var isOfDirectory = project.Identity?.CalculateSize() <= NameLengthMost;
         record.Identity = isOfDirectory ? project.Identity : known?.Identity;
+        if (isOfDirectory && State.FormatLevel >= FormatLevel.Eighth && project.Files.Length <= NameLengthMost)
+            record.Files = project.Files;
         if ((isOfDirectory || record.Identity is null) && State.FormatLevel >= FormatLevel.Eighth
             && project.NamedBy.Length <= NameLengthMost)
             record.NamedBy = project.NamedBy;

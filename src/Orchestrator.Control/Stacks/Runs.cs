@@ -33,9 +33,11 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             Accept(request.Spec, caller);
         if (request.Spec is { } own && TemplateCheck.Errors([own]).ToList() is { Count: > 0 } unknown)
             throw Refusals.Invalid(string.Join("\n", unknown));
-        if (request.Project is not null || request.Attached)
+        if (request.Project is not null)
             return await StartOfProjectAsync(request, confinement, caller, cancellation);
         var service = request.Service.Length > 0 ? Lookup.Service(seen, request.Service) : null;
+        if (request.Attached)
+            caller.Need(Right.Logs, service?.Stack ?? Lookup.RunStack);
         var start = StartOf(request);
         IReadOnlyList<string> warnings = [];
         if (request.Spec is null)
@@ -176,6 +178,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             spec.Container.ImageDigest = "";
             spec.ImagePlatforms.Clear();
         }
+        (spec.Container.Tty, spec.Container.StdinOpen) = (false, false);
         var level = spec.Container.Isolation.AtLeast(own.Container.Isolation);
         SecretEnvironment.Override(spec.Container, own.Container.Environment.Keys);
         spec.Container.MergeFrom(own.Container);

@@ -48,6 +48,8 @@ internal sealed class StackCalls(
             Risks = { findings.Where(each => each.Weight == FindingWeight.Risk).Select(each => each.ToRisk()) },
             Warnings = { findings.Select(finding => FollowedStacks.DescribeInPlan(finding, caller)) },
             Revision = StackEdits.RevisionOf(stack.State, stack.Spec.Name),
+            ProjectMatch = ProjectTraces.Match(
+                stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Project, request.Project),
             Images =
             {
                 stack.Spec.Services.ExceptBy(request.Unbuilt, service => service.Name)

@@ -4,7 +4,7 @@ using Orchestrator.Model.Volumes;
 namespace Orchestrator.Model.Stacks;
 
 /// <summary>Recognizes the project of a stack. Data outlives its stack, so it keeps these facts.</summary>
-internal static class ProjectTraces
+public static class ProjectTraces
 {
     // Variables go into the digest, and a longer one could confirm a guessed password.
     private const int OutlineLength = 6;
@@ -26,12 +26,22 @@ internal static class ProjectTraces
         && (one.Directory == other.Directory
             || (HaveOneRepository(one, other) && one.InRepository == other.InRepository));
 
+    /// <summary>Compares a project with the one that a stack comes from. Each variable must have its former source,
+    /// because a missing <c>--env-file</c> can lead to another database.</summary>
+    public static ProjectMatch Match(ProjectRecord? known, ProjectFacts? sent)
+    {
+        if (known is not { Files.Length: > 0 } || known.Files != sent?.Files || !AreSame(known.Identity, sent.Identity)
+            || known.Origins.Except(sent.Origins).Any())
+            return ProjectMatch.None;
+        return known.Identity.Directory == sent.Identity.Directory ? ProjectMatch.Directory : ProjectMatch.Repository;
+    }
+
     public static bool HaveOneRepository(ProjectIdentity one, ProjectIdentity other) =>
         (one.FirstCommit.Length > 0 && one.FirstCommit == other.FirstCommit)
         || (one.Remote.Length > 0 && one.Remote == other.Remote);
 
     /// <summary>Notes the project of a removed stack at its volumes.</summary>
-    public static void Leave(Draft draft, Stack removed)
+    internal static void Leave(Draft draft, Stack removed)
     {
         if (draft.Level < FormatLevel.Eighth || removed is not { Preview: null, RenamedTo: "" })
             return;

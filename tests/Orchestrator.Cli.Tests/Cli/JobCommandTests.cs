@@ -121,7 +121,7 @@ public sealed class JobCommandTests : IAsyncLifetime
         Ends(state, "", code);
         (_cluster.LogBreaks, _cluster.LogFailure) = (1, Grpc.Core.StatusCode.PermissionDenied);
 
-        var (exitCode, _, error) = await _cluster.OrcAsync(["run", "--service", "shop/web", "migrate"]);
+        var (exitCode, _, error) = await _cluster.OrcAsync(["run", "--cluster", "tool", "migrate"]);
 
         Assert.Equal(expected, exitCode);
         Assert.Contains("has started", error, StringComparison.Ordinal);
