@@ -72,12 +72,14 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
                     : "to let it run elsewhere, drain without --leave-volumes");
         if (FindGroup(volume) is { } group)
             return OfStandby(volume, group);
-        var remedy = DataPaths.IsPath(volume) ? "keep the files in a named volume with x-orc-standby, or back them up"
+        var backup = State.Cluster?.VolumeSchedules.Any(schedule => schedule.Volume == volume) == true
+            ? "or restore its backup after a loss" : "or back it up";
+        var remedy = DataPaths.IsPath(volume) ? $"keep the data in a named volume with x-orc-standby, {backup}"
             : State.Volumes[volume].IsUnnamed() ? "give it a name and x-orc-standby, or mount a tmpfs if it is a cache"
             : State.Volumes[volume].On(node.Id)!.Kind == PathKind.PathDevice
                 ? "if all nodes share its device, add x-orc-shared to the mount"
             : service.Spec.HasStandby() ? "add a worker that can be its standby; `orc volume ls` says what is missing"
-            : "give the volume x-orc-standby with max_loss, or back it up";
+            : $"give the volume x-orc-standby with max_loss, {backup}";
         return new WaitCause($"volume {volume} is on {node.Hostname}, and has no standby", remedy);
     }
 
