@@ -1,3 +1,5 @@
+using Orchestrator.Model.Endpoints;
+
 namespace Orchestrator.Model;
 
 /// <summary>Extension methods for common questions about jobs and their runs.</summary>
@@ -45,6 +47,7 @@ public static class RunStates
     public static bool HasWorked(this Service service, IEnumerable<Replica> slot) => service.Rests(slot)
         || (service.History.Count > 0 && !service.Spec.IsJob() && !service.Spec.HasClients()
             && service.PolicyOfRollout().MonitorMs == 0
+            && !slot.Any(replica => InnerPorts.MayBeCalled(replica, service.Spec))
             && FindCompleted(service, slot) is { Desired: DesiredState.DesiredRunning, Observed: var end } done
             && !slot.Any(later => later.SpecRevision != done.SpecRevision
                 && later.CreatedRevision > done.CreatedRevision)

@@ -35,7 +35,11 @@ internal static class ServerProgress
         if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
             && !service.IsPausedByFailure() && !service.Spec.HasClients()
             && missing.TrueForAll(replica => service.HasWorked(SlotOf(replica, replicas))))
-            return found with { Good = status.Asked, Detail = "it waits for its next run" };
+            return found with
+            {
+                Good = status.Asked, Detail = "it waits for its next run",
+                Warning = WarnOfLoop(status, missing, replicas),
+            };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
         // Without `monitor`, a replica may fail until the services that it needs are there. A pause from before the
@@ -113,6 +117,12 @@ internal static class ServerProgress
         next.HasNoPlace() && spec.Container?.Mounts.Any(mount => mount.Standby?.MaxLossMs > 0) == true
         && SlotOf(next, replicas).Where(r => r.IsPlaced()).MaxBy(r => r.CreatedRevision)?.State()
             == ReplicaState.Orphaned;
+
+    // A worker may end after each batch, but the pauses between its starts then grow as after crashes.
+    private static string WarnOfLoop(ServiceStatus status, List<Replica> missing, IEnumerable<Replica> replicas) =>
+        status.Serving == 0 && missing.Exists(next => !status.Service.Rests(SlotOf(next, replicas))
+            && (next.FailuresInRow > 1 || next.WhyWaiting() == ReplicaReason.BackOff))
+            ? $"{status.Service.Id} is down: its program has ended with exit code 0, and waits for its next start" : "";
 
     private static IEnumerable<Replica> SlotOf(Replica one, IEnumerable<Replica> replicas) =>
         replicas.Where(replica => (replica.ServiceId, replica.Slot) == (one.ServiceId, one.Slot));

@@ -24,7 +24,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     /// <summary>True if a failed update has left nothing that serves, and a rollback would mend that.</summary>
     public bool NeedsRollback { get; init; }
 
-    /// <summary>Says that a service does not stay up, if only its start is awaited. Otherwise it is empty.</summary>
+    /// <summary>Says that a service does not stay up, although that fails nothing. Otherwise it is empty.</summary>
     public string Warning { get; init; } = "";
 
     /// <summary>True if the counts keep the words of an update, even while no old replica serves.</summary>

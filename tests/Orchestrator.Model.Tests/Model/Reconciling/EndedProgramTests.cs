@@ -43,6 +43,20 @@ public sealed class EndedProgramTests
         Assert.Equal(["seed"], story.Failure!.Plan.SkippedJobs);
     }
 
+    [Theory, InlineData(true, "api=one"), InlineData(false, "api=two")]
+    public void Only_a_program_that_has_listened_fails_its_update_by_ending(bool listens, string images)
+    {
+        static ServiceSpec Api(string image) => Plain("api", image).With(spec => spec.Restart.DelayMs = 1);
+        var story = new ReleaseStory(Api("one"));
+        story.Cluster.Listen(story.Cluster.Live("api")[0], listens ? [80] : []);
+        story.Put(Api("two"));
+        story.StepUntil(() => story.Cluster.Live("api").Exists(r => r.IsServing() && r.Spec.Container.Image == "two"));
+
+        story.End("api", 2000, exitCode: 0);
+
+        Assert.Equal(images, story.Images);
+    }
+
     [Theory, InlineData(RestartCondition.OnFailure), InlineData(RestartCondition.Any)]
     public void The_update_of_a_server_that_ends_is_rolled_back(RestartCondition condition)
     {
