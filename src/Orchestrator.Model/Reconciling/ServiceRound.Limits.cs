@@ -82,13 +82,16 @@ internal sealed partial class ServiceRound
         LimitBudget.Begun.Add(view.Number);
         // The restart policy is about the program, which has not failed. So a twin is tried again in any case.
         var decision = twins.Ended is [.., var failed] && !HasOldLimits(failed)
-            ? RestartRule.After(failed, policy: null) : RestartDecision.AtOnce(0);
+            ? RestartRule.After(failed, DelaysOf(service.Spec.Restart)) : RestartDecision.AtOnce(0);
         var wanted = WantedOf(view, Made(view, decision, IsCurrent(old) ? null : old), isNew: true, []);
         if (MayRunBesideTwin(view, old))
             Start(wanted);
         else
             PrepareThenStop(view, old, wanted);
     }
+
+    private static RestartPolicy DelaysOf(RestartPolicy? policy) =>
+        new RestartPolicy { DelayMs = policy?.DelayMs ?? 0, WindowMs = policy?.WindowMs ?? 0 };
 
     private bool MayRunBesideTwin(SlotView view, Replica old) => old.IsServing() && !RunsAlone(view)
         && ((MayStartBeside(old) && !OrderGivesWay)

@@ -308,12 +308,13 @@ internal sealed partial class ServiceRound(
             && !IsGivenUp(e) && (IsCurrent(e) || !e.LacksImage()));
         var restored = Restored(view, leaving is not null && _moves.MustLeave(leaving) ? leaving : last)
             ?? (last is null && leaving is null ? FindProven(view) : null);
-        var decision = last is null || (!IsCurrent(last) && restored is null) ? RestartDecision.AtOnce(Unproven(view, leaving))
-            : RestartRule.After(last, service.Spec.Restart);
+        // The failures of one version delay no other one.
+        var decision = last is null || last.SpecRevision != (restored?.SpecRevision ?? service.SpecRevision)
+            ? RestartDecision.AtOnce(Unproven(view, leaving)) : RestartRule.After(last, RestartPolicyOf(last));
         if (!decision.Restart)
         {
             round.Explain(last!, decision.Why);
-            view.IsGood = view.IsGood || !RestartRule.IsFailure(last!, service.Spec.Restart);
+            view.IsGood = view.IsGood || !RestartRule.IsFailure(last!, RestartPolicyOf(last!));
             // Stops the replicas on a drained node although the slot gets no other replica, because the node must
             // become empty.
             foreach (var replica in _groups.Leaving(view).Where(r => round.IsDrained(r) && round.MayGo(service, r)))
@@ -336,6 +337,10 @@ internal sealed partial class ServiceRound(
         source is not null && !IsCurrent(source) && source.Spec.Mode == service.Spec.Mode
         && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) && MeetsDemands(source) && !HasFailedVersion(source)
             ? source : null;
+
+    // A stand-in has the spec of one version, but its slots may run several.
+    private RestartPolicy? RestartPolicyOf(Replica ended) =>
+        service.IsStandIn() ? service.SpecOf(ended).Restart : service.Spec.Restart;
 
     private bool HasFailedVersion(Replica replica) => service.IsRollback() && !service.IsUnderWay()
         && service.VersionOf(replica) is { } version && Versions.FateOf(version) == VersionFate.Failed;

@@ -34,6 +34,9 @@ internal static class StandIns
         };
     }
 
+    public static bool IsStandIn(this Service service) =>
+        service.Rollout is { State: RolloutState.RolloutComplete, Held: true };
+
     /// <summary>Returns the stand-in for the version of a replica. Returns null if that version lacks the
     /// isolation which the cluster's owner demands.</summary>
     public static Service? Like(ClusterState state, Service service, Replica model)

@@ -33,6 +33,21 @@ public sealed class DemandTests
     }
 
     [Fact]
+    public void A_failed_successor_waits_for_the_restart_delay()
+    {
+        Apply(Specs.Service("web").With(web => (web.Restart, web.Update) =
+            (new RestartPolicy { DelayMs = 3000 }, new RolloutPolicy { Order = RolloutOrder.StartFirst })));
+        _cluster.Do(Demand(Isolation.User));
+        while (_cluster.Live("web").Count(replica => replica.IsServing()) < 2)
+            _cluster.Step();
+
+        _cluster.End(_cluster.Live("web")[^1], 1);
+        _cluster.Reconcile();
+
+        Assert.Equal(_cluster.NowMs + 3000, _cluster.Live("web")[^1].NotBeforeMs);
+    }
+
+    [Fact]
     public void Writing_the_demanded_level_into_the_file_replaces_nothing()
     {
         Do(Demand(Isolation.User));
