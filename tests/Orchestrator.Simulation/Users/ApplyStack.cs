@@ -22,6 +22,7 @@ internal sealed class ApplyStack(StackSpec spec) : UserAction
         {
             Spec = spec, ExpectedRevision = state.Stacks.GetValueOrDefault(spec.Name)?.Revision ?? 0,
             Secrets = { Contents(state) }, AppliedBy = spec.Name == ReleaseStory.Stack ? "ann" : "",
+            RollbackRights = spec.Name == ReleaseStory.Stack ? RollbackRights.Owner : RollbackRights.None,
         },
     };
 

@@ -1,11 +1,12 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Faults;
 
 namespace Orchestrator.Simulation.Users;
 
-/// <summary>Rolls the stack of <see cref="ReleaseStory"/> back, as a source or a person without a target does.
-/// </summary>
+/// <summary>Rolls the stack of <see cref="ReleaseStory"/> back, as the leader, a source or a person without a
+/// target does.</summary>
 internal sealed class ReturnStack(Rules rules, bool isAutomatic) : UserAction
 {
     public const string Source = "git";
@@ -20,12 +21,13 @@ internal sealed class ReturnStack(Rules rules, bool isAutomatic) : UserAction
             || rules.FindLastUp(state, history.Applies) is not { } target)
             return null;
         var plan = rules.PlanReturn(state, target, isAutomatic);
+        var failure = isAutomatic ? FailedRelease.Find(state, ReleaseStory.Stack)?.Plan.Failure : null;
         return new Operation
         {
             PutStack = new PutStack
             {
                 Spec = plan.Spec, Reverts = true, SkippedJobs = { plan.SkippedJobs },
-                CountsUpdates = plan.CountsUpdates,
+                CountsUpdates = plan.CountsUpdates, Failure = failure,
                 AppliedBy = isAutomatic ? Source : "ann", ExpectedRevision = state.Stacks[ReleaseStory.Stack].Revision,
             },
         };
