@@ -100,8 +100,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.PutStack => StackChanges.Put(draft, operation.PutStack),
         Operation.KindOneofCase.RemoveStack => StackChanges.Remove(draft, operation.RemoveStack.Name),
         Operation.KindOneofCase.RenameStack => StackRenames.Begin(draft, operation.RenameStack),
-        // Only the log of an earlier release has this operation.
-        Operation.KindOneofCase.NoteQuestions => null,
+        Operation.KindOneofCase.NoteQuestions => QuestionChanges.Note(draft, operation.NoteQuestions),
         Operation.KindOneofCase.RenameVolume => VolumeRenames.Apply(draft, operation.RenameVolume),
         Operation.KindOneofCase.ExpirePreview => StackChanges.Expire(draft, operation.ExpirePreview.Stack),
         Operation.KindOneofCase.ForgetPreview => PreviewChanges.Forget(draft, operation.ForgetPreview),

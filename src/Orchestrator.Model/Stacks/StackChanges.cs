@@ -99,6 +99,7 @@ internal static class StackChanges
         Project = draft.Level >= FormatLevel.Fifth ? put.Project ?? (known ?? former)?.Project : null,
         RenamedTo = known?.RenamedTo ?? "", FormerNames = { StackRenames.NamesAfter(known, former) },
         DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
+        Questions = { draft.Level < FormatLevel.Eighth ? (known ?? former)?.Questions ?? [] : [] },
         Holders = { put.Holders?.Data ?? known?.Holders ?? [] }, Pulled = { (known ?? former)?.Pulled ?? [] },
     };
 

@@ -89,15 +89,11 @@ public sealed class GeneratedSecretTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_rotation_asks_updates_the_service_and_can_be_rolled_back()
+    public async Task A_rotation_warns_updates_the_service_and_can_be_rolled_back()
     {
         await ApplyAsync(Generated);
         var (old, revision) = (ValueIn("shop"), _cluster.State.Services["shop/web"].SpecRevision);
 
-        var question = await _cluster.Owner.RefusedAsync(
-            "Api/RotateSecret", $"{Rotate},'asks':true", StatusCode.FailedPrecondition);
-        Assert.Contains("a database keeps its old password", question);
-        Assert.Equal(old, ValueIn("shop"));
         Assert.Contains("keeps its old password", $"{await _cluster.Owner.AskAsync("Api/RotateSecret", Rotate)}");
         var rotated = ValueIn("shop");
         Assert.NotEqual(old, rotated);

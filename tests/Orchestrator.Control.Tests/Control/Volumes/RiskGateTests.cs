@@ -52,24 +52,20 @@ public sealed class RiskGateTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_question_stops_a_person_and_stays_in_the_doctor_after_a_script()
+    public async Task A_note_stops_no_client_that_still_sends_asks()
     {
         await using var cluster = await StartAsync();
         foreach (var node in cluster.State.Nodes.Keys)
             cluster[node].Examined = new ExaminePathsResponse { Paths = { ["/srv/media"] = NodePath.PathAbsent } };
-        Task<ApplyStackResponse> ApplyAsync(string name, bool asks)
+        Task<ApplyStackResponse> ApplyAsync(string name)
         {
             var spec = Specs.Stack(name, Specs.Service(name, image: Image).Bind("/srv/media"));
-            var request = new ApplyStackRequest { Spec = spec, Asks = asks };
+            var request = new ApplyStackRequest { Spec = spec, Asks = true };
             return cluster.Api.ApplyStackAsync(request, cancellationToken: Stop).ResponseAsync;
         }
-        await ApplyAsync("fetch", asks: true);
+        await ApplyAsync("fetch");
 
-        Assert.Contains("(question: shared-path)", await RefusalAsync(() => ApplyAsync("play", asks: true)));
-        Assert.Contains("(question: shared-path)", Assert.Single((await ApplyAsync("play", asks: false)).Warnings));
-
-        var examined = await cluster.Api.ExamineAsync(new ExamineRequest(), cancellationToken: Stop);
-        Assert.Equal("play", Assert.Single(examined.Questions).Stack);
+        Assert.Contains("as service fetch of stack fetch does", Assert.Single((await ApplyAsync("play")).Warnings));
     }
 
     [Fact]

@@ -30,12 +30,15 @@ public sealed class SharedPathTests
     }
 
     [Fact]
-    public void A_stored_entry_with_questions_replays()
+    public void The_questions_in_a_log_of_the_seventh_level_give_the_same_state_as_then()
     {
-        _shop.Apply(Db(Path("/srv/db")));
-        // The stack "shop", and one added question with the id "q".
-        var note = NoteQuestions.Parser.ParseFrom(Convert.FromHexString("0a0473686f7012030a0171"));
+        var cluster = new FakeCluster();
+        cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Seventh } });
+        var note = new NoteQuestions { Stack = "shop", Added = { new OpenQuestion { Id = "q" } } };
 
-        Assert.Null(_shop.Cluster.Propose(new Operation { NoteQuestions = note }).Refusal);
+        cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))), new Operation { NoteQuestions = note });
+        cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web", 2))));
+
+        Assert.Equal(note.Added, cluster.State.Stacks["shop"].Questions);
     }
 }
