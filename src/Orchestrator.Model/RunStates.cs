@@ -28,6 +28,12 @@ public static class RunStates
     public static bool IsDone(this Replica replica, ServiceSpec spec) => replica.State() == ReplicaState.Complete
         && (spec.IsJob() || RestartRule.HasDoneItsWork(replica, spec.Restart));
 
+    /// <summary>Returns whether an earlier version in the slot shows that the program must not end. That version has
+    /// listened, or has run until its replacement although its file does not call it a job.</summary>
+    public static bool WasServer(this Service service, IEnumerable<Replica> slot) => slot.Any(old =>
+        old.SpecRevision != service.SpecRevision && (InnerPorts.MayBeCalled(old, old.Spec)
+            || (!service.Spec.IsJob() && old is { Desired: DesiredState.DesiredShutdown, RunningMs: > 0 })));
+
     /// <summary>Returns whether the other service starts only when this one has completed.</summary>
     public static bool IsStepOf(this Service service, ServiceSpec other) => other.DependsOn.Any(dependency =>
         dependency.Service == service.Name && dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully);

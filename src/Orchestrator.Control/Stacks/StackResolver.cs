@@ -66,7 +66,7 @@ internal sealed class StackResolver(
         var secrets = new SecretContents(spec, contents, state, key);
         RefuseAny(secrets.FindTemplateErrors());
         // The defaults depend on the volumes of the images and on the chosen ports.
-        RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent));
+        RecommendedDefaults.Fill(spec, written ?? RecommendedDefaults.FindWritten(sent), state.FormatLevel);
         Remark(FindingKind.Routes, CheckRoutes(spec, state, contents));
         Remark(FindingKind.Ports, leader.Current?.Sessions.Machines.TakenPortsOf(spec, state) ?? []);
         var confinement = Confine(caller, state, spec, hints);

@@ -355,8 +355,10 @@ internal sealed class RolloutProgress
 
     // The new version of a server has failed if it ends, even with 0 and a policy that leaves it there.
     private bool IsFailure(Replica ended) => RestartRule.IsFailure(ended, _service.Spec.Restart)
-        || (IsJudged && WantsRollback && _service.Spec.HasClients() && ended.IsDone(_service.Spec)
-            && ended.Desired == DesiredState.DesiredRunning && !ReplicaLimits.RunsToItsEnd(_round.State, _service));
+        || (IsJudged && !_service.IsRollback() && ended.Desired == DesiredState.DesiredRunning
+            && ended.IsDone(_service.Spec) && !ReplicaLimits.RunsToItsEnd(_round.State, _service)
+            && (_service.Spec.HasClients()
+                || _service.WasServer(_round.State.ReplicasOf(_service.Id).Slot(ended.Slot).All)));
 
     private bool IsCurrent(Replica replica) => replica.SpecRevision == _service.SpecRevision;
 }

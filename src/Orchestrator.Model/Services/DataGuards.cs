@@ -25,8 +25,9 @@ public static class DataGuards
     /// allow that for a rollback. Only an ended replica tells a job from a server with <c>restart: no</c>.</summary>
     public static bool WouldRunJob(ClusterState state, Service service) => IsGuardedJob(service.Spec)
         && (ReplicaLimits.RunsToItsEnd(state, service) || service.Rollout?.Skipped == true
-            || (service.Spec.Ports.Count + service.Spec.Http.Count == 0 && state.ReplicasOf(service.Id).All.Any(
-                replica => replica.Desired == DesiredState.DesiredRunning && replica.IsDone(service.Spec))));
+            || (!service.Spec.HasClients() && !service.WasServer(state.ReplicasOf(service.Id).All)
+                && state.ReplicasOf(service.Id).All.Any(
+                    replica => replica.Desired == DesiredState.DesiredRunning && replica.IsDone(service.Spec))));
 
     /// <summary>The same for a service that a rollback creates anew.</summary>
     public static bool WouldRunJob(ServiceSpec spec, IEnumerable<ServiceSpec> stack) => IsGuardedJob(spec)

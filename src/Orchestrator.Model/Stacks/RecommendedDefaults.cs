@@ -45,9 +45,12 @@ public static class RecommendedDefaults
 
     /// <summary>Changes the given spec, which must have no defaults yet, and must list the volumes of its images.
     /// </summary>
-    public static void Fill(StackSpec stack, WrittenKeys written)
+    public static void Fill(StackSpec stack, WrittenKeys written, int level = FormatLevel.Newest)
     {
         var keys = written.Keys.ToHashSet(StringComparer.Ordinal);
+        // The state machine of an earlier server would not know that such a program is done.
+        if (level < FormatLevel.Eighth)
+            keys.UnionWith(stack.Services.Select(spec => NameOf(spec.Name, RestartKey)));
         foreach (var spec in stack.Services)
             foreach (var row in Table.Where(row => row.Suits(stack, spec) && !keys.Contains(row.NameIn(spec))))
                 row.WriteInto(spec);

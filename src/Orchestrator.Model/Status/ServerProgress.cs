@@ -89,11 +89,12 @@ internal static class ServerProgress
                 Outcome = waiting.IsLong ? Outcome.Failed : Outcome.Waiting,
                 Detail = "no active node can run it; `orc status` says why",
             };
-        return !spec.HasClients() || newest.Find(replica => replica.IsDone(spec)) is not { } ended ? null : found with
+        var mustRun = spec.HasClients() || status.Service.IsPausedByFailure();
+        return !mustRun || newest.Find(replica => replica.IsDone(spec)) is not { } ended ? null : found with
         {
             Outcome = Outcome.Failed, Good = status.Serving, Culprit = ended,
-            Detail = $"{ReplicaText.Name(ended)} has a port or a route, but has ended with exit code 0; keep the "
-                + "program in the foreground, or make the service a job",
+            Detail = $"{ReplicaText.Name(ended)} is a server, but has ended with exit code 0; keep the program in the "
+                + "foreground, or make the service a job",
         };
     }
 

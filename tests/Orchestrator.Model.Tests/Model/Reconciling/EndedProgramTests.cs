@@ -43,6 +43,17 @@ public sealed class EndedProgramTests
         Assert.Equal(["seed"], story.Failure!.Plan.SkippedJobs);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_worker_whose_release_ends_at_once_runs_its_earlier_version_again(bool listens)
+    {
+        var story = new ReleaseStory(Plain("worker"));
+        story.Cluster.Listen(story.Cluster.Live("worker")[0], listens ? [80] : []);
+
+        story.Apply(Plain("worker", "once"));
+
+        Assert.Equal(("worker=one", 1), (story.Images, story.Cluster.Running("shop/worker")));
+    }
+
     [Theory, InlineData(true, "api=one"), InlineData(false, "api=two")]
     public void Only_a_program_that_has_listened_fails_its_update_by_ending(bool listens, string images)
     {

@@ -16,7 +16,7 @@ public sealed class EndedServerTests
         var verdict = EndOne(Web(replicas, condition, hasPort: true));
 
         Assert.Equal(VerdictState.Failed, verdict.State);
-        Assert.Contains("web.1 has a port or a route, but has ended with exit code 0", verdict.Causes[0].Detail);
+        Assert.Contains("web.1 is a server, but has ended with exit code 0", verdict.Causes[0].Detail);
     }
 
     [Fact]
