@@ -17,6 +17,8 @@ namespace Orchestrator.Control.Stacks;
 /// risk for data.</summary>
 internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
 {
+    private const long MaxRetryMs = 900_000;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), RetryPause = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Obstacle> _obstacles = new(StringComparer.Ordinal);
@@ -51,14 +53,16 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         }
     }
 
+    // A node may answer the next time. But nobody expects a rollback when its obstacle ends after days.
     private bool IsDue(FailedRelease release) => !release.AwaitsJob
         && (_obstacles.GetValueOrDefault(release.Failed.Stack) is not { } known
             || known.Release.Failed.Revision != release.Failed.Revision
-            || work.Clock.GetElapsedTime(known.At) >= RetryPause);
+            || (work.Clock.GetElapsedTime(known.At) >= RetryPause
+                && work.Clock.GetUtcNow().ToUnixTimeMilliseconds() - release.SinceMs < MaxRetryMs));
 
     private async Task RollBackAsync(ClusterState state, FailedRelease release, CancellationToken stop)
     {
-        var (name, caller) = (release.Failed.Stack, CreateCaller(release.Failed));
+        var (name, caller) = (release.Failed.Stack, CreateCaller(release));
         // The failed version must not stay because one directory cannot take its edits back.
         var consent = new Consent([FindingKind.StuckEdit.Name])
         {
@@ -82,10 +86,9 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         }
     }
 
-    // A deployer must not bring back, by a failure, what only the cluster's owner may run.
-    private Caller CreateCaller(StackApply failed)
+    private Caller CreateCaller(FailedRelease release)
     {
-        var isConfined = failed.RollbackRights != RollbackRights.Owner;
+        var (failed, isConfined) = (release.Failed, release.IsConfined);
         var record = new AuditRecord
         {
             AtMs = work.Clock.GetUtcNow().ToUnixTimeMilliseconds(), User = FailedRelease.User, Stack = failed.Stack,

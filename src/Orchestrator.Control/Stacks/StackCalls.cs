@@ -124,6 +124,8 @@ internal sealed class StackCalls(
     /// <summary>Checks a way back with the rights of the caller.</summary>
     public ResolvedStack ResolveReturn(ClusterState state, StackApply apply, ReturnPlan plan, Caller caller)
     {
+        if (plan.Obstacle is { } obstacle)
+            throw Refusals.Precondition($"{obstacle}; `orc rollback {apply.Stack}/` lets you decide");
         caller.Actor.Call?.Action += $" to apply {apply.Number}";
         var (spec, confinement) = (plan.Spec, resolver.Confine(caller, state));
         var shared = confinement.FindSharedPaths(spec);

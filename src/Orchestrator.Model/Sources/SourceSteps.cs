@@ -1,5 +1,6 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 
@@ -40,8 +41,9 @@ public static class SourceSteps
             where source.Settings.RepairsDrift && source.FindStack(drift.Stack) is { HeldBy: "" }
             let last = source.LastRunOf(drift.Stack)
             where last is not null && last.HasEnded() && source.FindLeftFailure(drift.Stack) is null
-            where source.Runs.LastOrDefault(run => run.Stack == drift.Stack && run.AppliedRevision > 0)
-                is not { RolledBackPartly: true }
+            let applied = source.Runs.LastOrDefault(run => run.Stack == drift.Stack && run.AppliedRevision > 0)
+            where applied is not { RolledBackPartly: true } && !(applied is { State: GitRunState.Succeeded }
+                && FailedRelease.WasTakenBack(state, drift.Stack, applied.AppliedRevision))
             where !last.IsRepair
                 || (last.State != GitRunState.Failed && Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs)
             select new GitRun { Stack = drift.Stack, IsRepair = true };

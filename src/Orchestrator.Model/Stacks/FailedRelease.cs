@@ -8,7 +8,7 @@ namespace Orchestrator.Model.Stacks;
 
 /// <summary>An apply that the cluster takes back as a whole. The reconciler returns a failed service at once, and the
 /// rest of the stack follows here, because that needs the rights of the author and the answers of nodes.</summary>
-/// <param name="Target">The apply to which the stack returns.</param>
+/// <param name="Target">The apply before the failed one.</param>
 public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnPlan Plan)
 {
     public const string User = "cluster:rollback";
@@ -18,21 +18,36 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
     /// <summary>True while a job of the release runs for the first time, because it may be half done.</summary>
     public bool AwaitsJob { get; private init; }
 
+    /// <summary>True if a deployer has made a part of the stack. A failure must not bring back what the cluster's
+    /// owner has not permitted.</summary>
+    public bool IsConfined { get; private init; }
+
+    /// <summary>The time at which a service of the apply last got another version.</summary>
+    public long SinceMs { get; private init; }
+
+    /// <summary>Returns whether the cluster has taken back a version that this change has made.</summary>
+    public static bool WasTakenBack(ClusterState state, string stack, ulong revision) =>
+        state.Histories.GetValueOrDefault(stack)?.Applies.LastOrDefault(apply => apply.Revision == revision) is { } made
+        && (state.Histories[stack].Applies[^1].Failure?.Revision == revision
+            || ServicesOf(state, made).Any(service => service.FindRolledBackVersion()?.SpecRevision == revision));
+
     /// <summary>Returns null if the last apply has not failed, or if nothing of it is left.</summary>
     public static FailedRelease? Find(ClusterState state, string stack)
     {
         if (state.Histories.GetValueOrDefault(stack)?.Applies
-                is not [.., { RollbackRights: not RollbackRights.None } last] applies
-            || FindFailure(state, last) is not { } failure || !IsLeftBySource(state, last)
-            || EarlierApplies.FindLastUp(state, applies) is not { } target)
+                is not [.., var target, { RollbackRights: not RollbackRights.None } last] applies
+            || FindFailure(state, last) is not { } failure || !IsLeftBySource(state, last))
             return null;
         var present = PresentStacks.WithVersions(state, stack);
-        var plan = new WayBack(state, WithoutRemoved(target, last, present)) { Failed = failure.Services }.Plan();
+        var earlier = new EarlierRelease(state, target, last, present).Compose();
+        var plan = new WayBack(state, earlier) { Failed = failure.Services }.Plan();
         var stopped = ServicesOf(state, last).Where(service => service.Stopped).Select(service => service.Name);
         return AreAlike(plan.Spec, present) ? null
             : new FailedRelease(last, target, plan with { Failure = failure, Unstarted = [.. stopped] })
             {
                 AwaitsJob = ServicesOf(state, last).Any(service => IsWorking(state, service, last)),
+                IsConfined = applies.Any(apply => apply.RollbackRights == RollbackRights.Deployer),
+                SinceMs = ServicesOf(state, last).Max(service => service.Rollout?.StartedMs ?? 0),
             };
     }
 
@@ -75,16 +90,6 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
     private static bool IsLeftBySource(ClusterState state, StackApply apply) => apply.Origin is not { } origin
         || (state.Sources.GetValueOrDefault(origin.Source) is { Settings.KeepsFailed: false } source
             && source.FindRun(origin.Run)?.State == GitRunState.Succeeded);
-
-    // A service that somebody has removed since the apply does not come back.
-    private static StackApply WithoutRemoved(StackApply target, StackApply failed, StackSpec present)
-    {
-        var removed = failed.Spec.Services.ExceptBy(present.Services.Select(spec => spec.Name), spec => spec.Name);
-        var kept = target.Clone();
-        foreach (var spec in target.Spec.Services.IntersectBy(removed.Select(spec => spec.Name), spec => spec.Name))
-            kept.Spec.Services.Remove(spec);
-        return kept;
-    }
 
     private static bool AreAlike(StackSpec earlier, StackSpec present) =>
         earlier.Services.Count == present.Services.Count && earlier.Services.All(spec =>

@@ -12,6 +12,9 @@ public sealed record ReturnPlan(StackSpec Spec, IReadOnlyList<string> SkippedJob
     /// </summary>
     public bool CountsUpdates { get; init; }
 
+    /// <summary>The reason why the cluster must not go this way by itself, or null.</summary>
+    public string? Obstacle { get; init; }
+
     /// <summary>Null unless this is the return from a <see cref="FailedRelease"/>.</summary>
     public ReleaseFailure? Failure { get; init; }
 

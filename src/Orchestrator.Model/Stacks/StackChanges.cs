@@ -31,7 +31,7 @@ internal static class StackChanges
                 + "look at the plan again");
         spec = UpdateRecords.Refresh(spec, draft.Service, put.Reverts);
         if (put is { Reverts: false, AppliedBy.Length: > 0 })
-            StackHistories.NoteRunning(draft, spec.Name);
+            StackHistories.NoteRunning(draft, spec.Name, StackHistories.TakesScale(draft, spec));
         var reverted = put.Reverts ? ServicesOf(draft, spec.Name) : [];
         if (SecretChanges.PutOf(draft, put) is { } refusal)
             return refusal;

@@ -52,6 +52,7 @@ internal static class StackHistories
             else
                 applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, put));
             applies[^1].Rollback = put.Reverts && draft.Level >= FormatLevel.Seventh;
+            applies[^1].RemovedJobs.Add(draft.Level >= FormatLevel.Eighth ? FindRemovedJobs(draft, before, stack) : []);
             stack.Series?.HasApply = true;
         }
         if (text is not null)
@@ -59,6 +60,23 @@ internal static class StackHistories
         text ??= draft.Histories.GetValueOrDefault(stack.Name)?.Text;
         draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) }, Text = text });
     }
+
+    /// <summary>Returns whether the next apply takes over a number of replicas that comes from scaling. A rollback of
+    /// that apply must then keep the number.</summary>
+    public static bool TakesScale(Draft draft, StackSpec next) => draft.Level >= FormatLevel.Eighth
+        && draft.Histories.GetValueOrDefault(next.Name)?.Applies is [.., var last]
+        && last.Spec.Services.Join(next.Services, spec => spec.Name, spec => spec.Name, ValueTuple.Create).Any(pair =>
+            pair.Item1.Replicas != pair.Item2.Replicas
+            && draft.Service(ServiceIds.Of(next.Name, pair.Item2.Name))?.Spec.Replicas == pair.Item2.Replicas);
+
+    // The record of a removed service is soon gone, and a rollback would take it for one that has yet to run.
+    private static IEnumerable<string> FindRemovedJobs(Draft draft, Stack? before, Stack stack) =>
+        from spec in (before?.Spec.Services ?? []).ExceptBy(stack.Spec.Services.Select(s => s.Name), s => s.Name)
+        let service = draft.Service(ServiceIds.Of(stack.Name, spec.Name))
+        where service is not null && !service.Spec.HasClients() && (service.Rollout?.Skipped == true
+            || draft.ReplicasOf(service.Id).All.Any(replica => replica.SpecRevision == service.SpecRevision
+                && replica.Desired == DesiredState.DesiredRunning && replica.IsDone(service.Spec)))
+        select spec.Name;
 
     private static KeptText? TextOf(Draft draft, PutStack put) =>
         draft.Level >= FormatLevel.Fifth && draft.Secrets.Find(put.TextVersion) is not null

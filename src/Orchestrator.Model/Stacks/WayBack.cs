@@ -4,6 +4,7 @@ using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Stacks;
 
@@ -36,7 +37,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
             Replace(spec, (current, earlier) => KeepGuards(spec, current, earlier));
         var guards = unguarded.Zip(spec.Services, RouteGuards.DescribeKept).SelectMany(each => each)
             .Select(kept => $"{kept}; {RouteGuards.Remedy}").ToList();
-        if (programs.Count + guards.Count > 0)
+        if (programs.Count + guards.Count > 0 || Failed is not null)
             AddUsedObjects(spec);
         KeepRouteSecrets(spec);
         KeptVolumes.Resolve(state, spec);
@@ -46,6 +47,7 @@ public sealed class WayBack(ClusterState state, StackApply apply)
         {
             IsPartial = programs.Count + guards.Count > 0,
             CountsUpdates = Failed is not null,
+            Obstacle = Failed is null ? null : FindRenamedDowngrade(spec),
         };
     }
 
@@ -73,6 +75,16 @@ public sealed class WayBack(ClusterState state, StackApply apply)
         return kept;
     }
 
+    // A service that has got another name cannot keep its image, because the others would call the earlier name.
+    private string? FindRenamedDowngrade(StackSpec spec) =>
+        (from earlier in spec.Services.Where(service => Find(service.Name) is null)
+         from later in Present.Services.ExceptBy(spec.Services.Select(service => service.Name), s => s.Name)
+         where MountedData.Of(apply.Stack, earlier, 1).Exists(mount => mount.IsWritable
+             && MountedData.Of(apply.Stack, later, 1).Exists(other => other.Overlaps(mount.Volume)))
+         where DataGuards.MayDowngrade(state, Find(later.Name)!, earlier)
+         select $"service {earlier.Name} would start an earlier image on data that {later.Name} may have converted")
+        .FirstOrDefault();
+
     private ServiceSpec KeepGuards(StackSpec spec, Service? current, ServiceSpec earlier)
     {
         var returning = spec.Services.SelectMany(service => service.Http).Select(HttpRoutes.Name);
@@ -91,7 +103,11 @@ public sealed class WayBack(ClusterState state, StackApply apply)
         Find(earlier.Name) is { } current
             ? SpecDifference.ReplacesReplicas(current.Spec.WithoutDemands(), earlier) && earlier.MayEnd()
                 && DataGuards.WouldRunJob(state, current)
-            : DataGuards.WouldRunJob(earlier, spec.Services);
+            : DataGuards.WouldRunJob(earlier, spec.Services) || WasDoneAtRemoval(earlier);
+
+    private bool WasDoneAtRemoval(ServiceSpec earlier) => earlier.Rollback?.RunsAgain != true
+        && state.Histories.GetValueOrDefault(apply.Stack)?.Applies
+            .Any(later => later.Number > apply.Number && later.RemovedJobs.Contains(earlier.Name)) == true;
 
     private string DescribeJob(string name) => DataGuards.DescribeSkip(apply.Stack, name);
 

@@ -82,6 +82,77 @@ public sealed class FailedReleaseTests
     }
 
     [Fact]
+    public void A_failure_undoes_no_later_rollback_of_a_person()
+    {
+        _story.Apply(Plain("web"), Plain("worker", "two"));
+        _story.Apply(Plain("web", "bad"), Plain("worker", "two"));
+        var undo = new SteerRollout { ServiceId = "shop/worker", Verb = RolloutVerb.RolloutUndo };
+
+        _story.Cluster.Do(new Operation { SteerRollout = undo });
+
+        Assert.Null(_story.Failure);
+    }
+
+    [Fact]
+    public void Only_the_last_apply_goes_back_although_earlier_ones_had_a_broken_service()
+    {
+        _story.Apply(Plain("web"), Plain("reports", "bad"));
+        _story.Apply(Plain("web", "two"), Plain("reports", "bad"), Plain("mailer"));
+        _story.Apply(Plain("web", "bad"), Plain("reports"), Plain("mailer", "two"));
+
+        _story.TakeBack();
+
+        Assert.Equal("mailer=one reports=bad web=two", _story.Images);
+    }
+
+    [Fact]
+    public void A_scale_that_the_apply_has_taken_over_stays()
+    {
+        _story.Cluster.Do(new Operation { ScaleService = new() { ServiceId = "shop/worker", Replicas = 3 } });
+        _story.Apply(Plain("web", "bad"), Plain("worker", "two").With(worker => worker.Replicas = 3));
+
+        _story.TakeBack();
+
+        Assert.Equal(3, _story["worker"].Spec.Replicas);
+    }
+
+    [Fact]
+    public void A_seed_that_comes_back_does_not_run_again()
+    {
+        _story.Apply(Plain("web"), Plain("seed", "once"));
+        _story.Apply(Plain("web", "bad"));
+
+        _story.TakeBack();
+
+        Assert.Equal("seed=once web=one", _story.Images);
+        Assert.Empty(_story.Cluster.State.ReplicasOf("shop/seed").All);
+    }
+
+    [Fact]
+    public void A_renamed_database_gets_no_earlier_image()
+    {
+        _story.Apply(Plain("web"), Plain("db").Mount("rows"));
+
+        _story.Apply(Plain("web", "bad"), Plain("mariadb", "two").Mount("rows"));
+
+        Assert.Contains("data that mariadb may have converted", _story.Failure!.Plan.Obstacle);
+    }
+
+    [Fact]
+    public void The_work_of_a_deployer_confines_the_rollback()
+    {
+        var spec = _story.Cluster.State.Stacks["shop"].Spec.Clone();
+        spec.Services.Add(Plain("tool"));
+        var put = new PutStack { Spec = spec, AppliedBy = "dev", RollbackRights = RollbackRights.Deployer };
+        _story.Cluster.Do(new Operation { PutStack = put });
+
+        Fail();
+
+        Assert.True(_story.Failure!.IsConfined);
+        Assert.True(FailedRelease.WasTakenBack(_story.Cluster.State, "shop", Applies[^1].Revision));
+    }
+
+    [Fact]
     public void A_later_apply_wins()
     {
         Fail();
