@@ -11,7 +11,8 @@ public static class WithdrawnPermits
     public static IEnumerable<WithdrawPermits> Find(
         ClusterState before, ClusterState after, string stack, Func<string, ServiceSpec, Need?> imageNeed) =>
         from service in before.Services.Values
-        where PreviewNames.RootOf(service.Stack) == stack && !service.Removing && !IsOfOwner(before, service)
+        where PreviewNames.RootOf(service.Stack) == stack && service is not { Removing: true, Handover: null }
+            && !IsOfOwner(before, service)
         let lost = (
             from spec in before.ReplicasOf(service.Id).All.Where(r => r.IsLive()).Select(r => r.Spec)
                 .Append(service.Spec).Distinct()

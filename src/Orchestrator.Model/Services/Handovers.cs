@@ -16,8 +16,10 @@ internal static class Handovers
     {
         var all = draft.Services.Where(service => service.Stack == stack && service.Run is null).ToList();
         var staying = all.FindAll(service => !service.Removing);
-        var leaving = all.FindAll(service => service.Removing && (service.Handover is not null
-            || (MayStay(draft, service) && staying.Exists(other => other.SpecRevision == draft.Revision))));
+        // No quota counts a removed service, so those of several applies must not add up.
+        var leaving = all.FindAll(service => service.Handover is not null);
+        if (leaving.Count == 0 && staying.Exists(other => other.SpecRevision == draft.Revision))
+            leaving = all.FindAll(service => service.Removing && MayStay(draft, service));
         var starting = staying.FindAll(service => service is { History.Count: 0, Stopped: false } && service.IsUnderWay()
             || service.AwaitedEntries.Count > 0);
         foreach (var old in leaving)
@@ -49,7 +51,8 @@ internal static class Handovers
             || replicas.Exists(replica => state.Nodes.GetValueOrDefault(replica.NodeId) is var node
                 && (!node.Answers() || node.IsDraining()));
         return replicas.Count > 0 && !isInTheWay && (awaited.Count > 0 || FailedRelease.Find(state, old.Stack) != null)
-            ? state.Stacks.GetValueOrDefault(old.Stack)?.UpdatedMs + MaxMs : null;
+            ? state.Histories.GetValueOrDefault(old.Stack)?.Applies
+                .LastOrDefault(apply => apply.Revision == old.Handover.Revision)?.AtMs + MaxMs : null;
     }
 
     /// <summary>Returns whether a route or a published port leads to the replicas of this service now.</summary>

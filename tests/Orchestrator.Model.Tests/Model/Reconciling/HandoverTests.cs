@@ -60,9 +60,11 @@ public sealed class HandoverTests
     {
         _story.Put(Site("site", "stuck"));
         _story.Cluster.Settle();
+        _story.Cluster.Skip(300_000);
+        _story.Put(Site("site", "stuck"), Plain("other"));
 
         if (cause == "time")
-            _story.Cluster.Skip(600_000);
+            _story.Cluster.Skip(300_000);
         else if (cause == "drain")
             _story.Cluster.Drain("a");
         else
