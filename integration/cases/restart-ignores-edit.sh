@@ -18,4 +18,9 @@ as_before orc compose restart
 laptop sh -c 'echo newer >app.conf'
 said=$(orc restart web 2>&1) && wrong "the restart succeeds, and the service has '$(seen)'"
 grep -q 'orc up -d web' <<<"$said" || wrong "the restart names no remedy: $(errors)"
+enter /home/ann/copy/shop
+write < <(file first)
+laptop sh -c 'echo outdated >app.conf'
+as_before orc restart web
+[ "$(seen)" = 'first new' ] || wrong "a restart from another directory has sent '$(seen)'"
 right "the restart sends the file, or fails"

@@ -67,7 +67,7 @@ internal sealed class ClusterRun(IProjectView? project)
             (container.Tty, request.Attached) = (container.Tty && session.Streams.IsPersonal, !detached);
             var streams = new ExecStart { Attach = true, Interactive = container.StdinOpen, Tty = container.Tty };
             var answer = await project.StartRunAsync(session, parse, _consent, request, cancellation);
-            return await FollowAsync(session, request, answer, detached, streams);
+            return await FollowAsync(session, request, answer, detached, request.Attached ? streams : null);
         }
         catch (RpcException e) when (!ServerChannel.IsServersFault(e) && !cancellation.IsCancellationRequested)
         {

@@ -24,6 +24,9 @@ internal sealed class ProjectView : IProjectView
             var project = apply.RequestFor(new ApplyScope { Services = { service!.Name }, KeepsDigests = true }, []);
             return await apply.StartRunAsync(new StartRunRequest(request) { Service = "", Project = project }, stop);
         }
+        // A leader of 0.7.0 attaches only to the run of a project, so the output comes through the log there.
+        var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: stop);
+        request.Attached &= info.FormatLevel >= FormatLevel.Eighth;
         return await session.Api.StartRunAsync(request, cancellationToken: stop);
     }
 
@@ -31,7 +34,7 @@ internal sealed class ProjectView : IProjectView
     private static bool TakesProject(Session session, Service service, UnappliedEdits edits)
     {
         var differs = edits.HasOtherSettings(service) || edits.HasEditedFiles(service);
-        if (!differs || edits.Plan.ProjectMatch != ProjectMatch.None)
+        if (!differs || edits.Plan.ProjectMatch is ProjectMatch.Directory or ProjectMatch.Repository)
             return differs;
         var remedy = $"`orc compose run {service.Name}` takes the project, with the -f and --env-file of its apply";
         if (edits.HasNewerImage(service))

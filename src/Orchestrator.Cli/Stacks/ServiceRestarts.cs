@@ -33,12 +33,12 @@ internal sealed class ServiceRestarts(Session session, ParseResult parse, ParseR
     {
         var (hasFiles, hasSettings) = (edits.HasEditedFiles(service), edits.HasOtherSettings(service));
         var (isOwn, deploy) = (edits.Plan.ProjectMatch == ProjectMatch.Directory, $"`orc up -d {service.Name}`");
-        if (hasFiles && (isOwn ? hasSettings : !hasSettings))
+        if (hasFiles && (isOwn ? hasSettings : !hasSettings && edits.Plan.ProjectMatch == ProjectMatch.OtherFiles))
             throw new RefusedException(
                 $"service {service.Name} has edited files, which a restart cannot send, because "
-                + (isOwn ? "its settings have changed, too" : "the stack was not applied from these compose files")
+                + (isOwn ? "its settings have changed, too" : "the stack may come from other compose files")
                 + $"; {deploy} deploys all edits, and `orc rollout restart {service.Id}` none");
-        if (hasSettings)
+        if (hasSettings || (hasFiles && !isOwn))
             session.Note($"service {service.Name} restarts as it was deployed; {deploy} deploys this project");
         return hasFiles && isOwn;
     }

@@ -30,10 +30,13 @@ public static class ProjectTraces
     /// because a missing <c>--env-file</c> can lead to another database.</summary>
     public static ProjectMatch Match(ProjectRecord? known, ProjectFacts? sent)
     {
-        if (known is not { Files.Length: > 0 } || known.Files != sent?.Files || !AreSame(known.Identity, sent.Identity)
-            || known.Origins.Except(sent.Origins).Any())
+        if (known is null || sent is null || !AreSame(known.Identity, sent.Identity))
             return ProjectMatch.None;
-        return known.Identity.Directory == sent.Identity.Directory ? ProjectMatch.Directory : ProjectMatch.Repository;
+        var hasSameFiles = known.Files.Length > 0 && known.Files == sent.Files
+            && !known.Origins.Except(sent.Origins).Any();
+        return known.Identity.Directory == sent.Identity.Directory
+            ? hasSameFiles ? ProjectMatch.Directory : ProjectMatch.OtherFiles
+            : hasSameFiles ? ProjectMatch.Repository : ProjectMatch.None;
     }
 
     public static bool HaveOneRepository(ProjectIdentity one, ProjectIdentity other) =>
