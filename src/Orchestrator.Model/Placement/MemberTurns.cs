@@ -14,7 +14,7 @@ internal sealed class MemberTurns(ClusterState state, IReadOnlySet<string> leavi
     /// <summary>Returns the reason why the member must go on serving, or null if it may stop.</summary>
     public string? FindWait(Service service, Replica replica)
     {
-        if (!replica.IsServing() || service.Spec.Update is { HasParallelism: true, Parallelism: 0 }
+        if (!replica.IsHealthy() || service.Spec.Update is { HasParallelism: true, Parallelism: 0 }
             || FindSystem(service) is not { } system)
             return null;
         var others = system.Slots.Where(each => (each.Spec.Name, each.Slot) != (service.Name, replica.Slot))
@@ -23,7 +23,7 @@ internal sealed class MemberTurns(ClusterState state, IReadOnlySet<string> leavi
         var absent = others.FindAll(each => !system.Serving.Exists(
             serving => (serving.ServiceId, serving.Slot) == (each.Service.Id, each.Slot) && Stays(serving)));
         var awaited = others.Where(each => IsChanging(each.Service, each.Slot, service))
-            .Concat(system.Members.Count - absent.Count == system.Needed ? absent : []);
+            .Concat(replica.IsServing() && system.Members.Count - absent.Count == system.Needed ? absent : []);
         return awaited.Select(each => $"{system.NameOf(each.Service.Name, each.Slot)} must serve first, because it "
             + "seems to keep a copy of the same data").FirstOrDefault();
     }
@@ -46,7 +46,7 @@ internal sealed class MemberTurns(ClusterState state, IReadOnlySet<string> leavi
     // A new member may get ready only after the others have learned its name from their update.
     private bool IsJoining(Service service) => service.History.Count == 0 && service.IsUnderWay()
         && !state.ReplicasOf(service.Id).All
-            .Any(replica => replica.IsHealthy() || replica.State() == ReplicaState.Shutdown);
+            .Any(replica => replica.IsServing() || replica.State() == ReplicaState.Shutdown);
 
     private bool Stays(Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && !leaving.Contains(replica.Id);

@@ -92,6 +92,22 @@ public sealed class MemberTests
     }
 
     [Fact]
+    public void Members_that_are_not_ready_take_turns_too()
+    {
+        _shop.Apply(Etcd());
+        _shop.Cluster.Settle(2000);
+        foreach (var name in new[] { "etcd2", "etcd3" })
+            _shop.Cluster.SetReady(_shop.Cluster.Live(name)[0], ready: false);
+        var running = new List<int>();
+        _shop.Cluster.Applied += state => running.Add(state.Replicas.Values.Count(replica => replica.IsHealthy()));
+
+        _shop.Apply(Etcd("next"));
+        _shop.Cluster.Settle(10_000);
+
+        Assert.Equal((2, 3), (running.Min(), Serving(_shop.Cluster.State).Count));
+    }
+
+    [Fact]
     public void A_release_mends_members_that_are_all_down()
     {
         _shop.Apply(Etcd("bad"));
