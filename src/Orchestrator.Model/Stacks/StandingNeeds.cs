@@ -63,9 +63,10 @@ public sealed class StandingNeeds(ClusterState state, StackSpec spec, Func<Stack
 
     private bool IsUnchanged(ServiceSpec service) => HasSameSpec(service) && !WouldStartAgain(KnownOf(service)!);
 
+    // A new release of the cluster may fill in other defaults, which no deployer has asked for.
     private bool HasSameSpec(ServiceSpec service) => KnownOf(service) is { Removing: false, Run: null } known
-        && SpecPlatforms.Without(known.Spec.WithoutDemands())
-            .Equals(SpecPlatforms.Without(Autoscaler.Keep(known.Spec, service)));
+        && SpecPlatforms.Without(known.Spec.WithoutDemands().WithoutDefaults())
+            .Equals(SpecPlatforms.Without(Autoscaler.Keep(known.Spec, service).WithoutDefaults()));
 
     // A withdrawn permit starts no more containers of a service that a deployer has applied.
     private static bool WouldStartAgain(Service known) => known.Rollout?.Confined == true
