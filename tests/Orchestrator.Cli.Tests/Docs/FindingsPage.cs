@@ -9,7 +9,7 @@ internal static class FindingsPage
         # Findings
 
         The cluster lists the findings of each change before it makes the change. [The guide](../guides/risks.md)
-        explains the four weights, and `--accept` takes the name of a kind. `make docs` writes this page from the code.
+        explains the three weights, and `--accept` takes the name of a kind. `make docs` writes this page from the code.
 
         | kind | weight | meaning |
         |---|---|---|
