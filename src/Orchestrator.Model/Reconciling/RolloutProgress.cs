@@ -123,7 +123,8 @@ internal sealed class RolloutProgress
         if (view.Up.LastOrDefault(IsCurrent) is { } up && (up == newest || newest is null || !IsCurrent(newest)))
             return up.FailuresInRow > 0 && !(up.IsHealthy() && IsProven(up));
         return newest is not null && IsCurrent(newest) && view.Ended.Contains(newest)
-            && (newest.State() == ReplicaState.Orphaned || newest.IsLive() ? newest.FailuresInRow > 0 : IsFailure(newest));
+            && (newest.State() == ReplicaState.Orphaned || newest.IsLive()
+                ? newest.FailuresInRow > 0 : IsFailure(newest));
     }
 
     /// <inheritdoc cref="ReplicaProof.IsProven"/>
@@ -162,7 +163,10 @@ internal sealed class RolloutProgress
         return state;
     }
 
-    private bool Rests(SlotView view) => _service.HasWorked(All(view));
+    // The view lacks an elder, which may be the only replica that has listened.
+    private bool Rests(SlotView view) => _service.HasWorked(All(view)) && (_service.Rests(All(view))
+        || !_round.State.ReplicasOf(_service.Id).Slot(view.Number).All
+            .Any(replica => InnerPorts.MayBeCalled(replica, _service.Spec)));
 
     private (RolloutState, string) Judge(List<SlotView> views, string? waitsFor)
     {

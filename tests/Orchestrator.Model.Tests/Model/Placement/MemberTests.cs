@@ -123,6 +123,7 @@ public sealed class MemberTests
     {
         var db = RiskyCluster.Db(new MountSpec { Source = "data" });
         _shop.Apply(isStable ? [new ServiceSpec(db) { Replicas = 3, StableIdentity = true }] : Etcd());
+        _shop.Cluster.Settle(2000);
         _shop.Do(Drain("a"));
 
         var notes = _shop.DoAsScript(Drain("b"));
