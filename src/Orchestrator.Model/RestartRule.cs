@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Model.Endpoints;
 using Orchestrator.Units;
 
 namespace Orchestrator.Model;

@@ -1,5 +1,3 @@
-using Orchestrator.Model.Endpoints;
-
 namespace Orchestrator.Model;
 
 /// <summary>Extension methods for common questions about jobs and their runs.</summary>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Orchestrator.Cli.Options;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Calls;
@@ -14,5 +13,5 @@ internal interface IProjectView
     /// <summary>Starts a run of a service, with the edits and builds that its project has got since the last apply.
     /// </summary>
     Task<StartRunResponse> StartRunAsync(
-        Session session, ParseResult parse, ConsentOptions consent, StartRunRequest request, CancellationToken stop);
+        Session session, ParseResult parse, Option<string[]> accept, StartRunRequest request, CancellationToken stop);
 }

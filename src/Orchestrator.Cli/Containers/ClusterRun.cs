@@ -28,11 +28,11 @@ internal sealed class ClusterRun(IProjectView? project)
         Flag.Size("--reserve-memory", "with --cluster: memory to reserve on the node");
     private readonly Option<long?> _cpus = Flag.Parsed<long?>(
         "--reserve-cpus", "N", "with --cluster: cores to reserve on the node", LimitOptions.ParseCpus);
-    private readonly ConsentOptions _consent = new ConsentOptions();
+    private readonly Option<string[]> _accept = new ConsentOptions().Accept;
 
     public void AddTo(Command command)
     {
-        foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus, _consent.Accept })
+        foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus, _accept })
             command.Add(option);
     }
 
@@ -66,7 +66,7 @@ internal sealed class ClusterRun(IProjectView? project)
             var container = request.Spec.Container;
             (container.Tty, request.Attached) = (container.Tty && session.Streams.IsPersonal, !detached);
             var streams = new ExecStart { Attach = true, Interactive = container.StdinOpen, Tty = container.Tty };
-            var answer = await project.StartRunAsync(session, parse, _consent, request, cancellation);
+            var answer = await project.StartRunAsync(session, parse, _accept, request, cancellation);
             return await FollowAsync(session, request, answer, detached, request.Attached ? streams : null);
         }
         catch (RpcException e) when (!ServerChannel.IsServersFault(e) && !cancellation.IsCancellationRequested)
@@ -75,9 +75,12 @@ internal sealed class ClusterRun(IProjectView? project)
         }
     }
 
-    public static async Task<int> StartAsync(Session session, StartRunRequest request, bool detached, CancellationToken cancellation) =>
-        await FollowAsync(
-            session, request, await session.Api.StartRunAsync(request, cancellationToken: cancellation), detached, null);
+    public static async Task<int> StartAsync(
+        Session session, StartRunRequest request, bool detached, CancellationToken cancellation)
+    {
+        var answer = await session.Api.StartRunAsync(request, cancellationToken: cancellation);
+        return await FollowAsync(session, request, answer, detached, null);
+    }
 
     private static async Task<int> FollowAsync(
         Session session, StartRunRequest request, StartRunResponse answer, bool detached, ExecStart? streams)

@@ -14,7 +14,7 @@ internal sealed class ConsentOptions
     private readonly Option<bool> _yes =
         Flag.Switch("--yes", "ask nothing, and stop at a risk that is not accepted", "-y");
 
-    public Option<string[]> Accept { get; } =
+    public Option<string[]> Accept { get; init; } =
         Flag.Many("--accept", "ID|KIND", "go on despite the finding with this id, or all findings of this kind");
 
     public void AddTo(Command command)

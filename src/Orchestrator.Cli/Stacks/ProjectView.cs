@@ -11,7 +11,7 @@ internal sealed class ProjectView : IProjectView
         ServiceNames.CompleteAsync(session, name, stop);
 
     public async Task<StartRunResponse> StartRunAsync(
-        Session session, ParseResult parse, ConsentOptions consent, StartRunRequest request, CancellationToken stop)
+        Session session, ParseResult parse, Option<string[]> accept, StartRunRequest request, CancellationToken stop)
     {
         var service = ComposeOptions.FindStack(session) is not null
             && (await ServiceNames.ReadAsync(session, stop)).TryFind(request.Service) is { IsStack: false } found
@@ -20,7 +20,7 @@ internal sealed class ProjectView : IProjectView
             : await UnappliedEdits.FindAsync(session, new ComposeOptions { AsksCluster = true }, null, [service], stop);
         if (edits is not null && TakesProject(session, service!, edits))
         {
-            var apply = new ProjectApply(session, parse, consent, edits.Files);
+            var apply = new ProjectApply(session, parse, new ConsentOptions { Accept = accept }, edits.Files);
             var project = apply.RequestFor(new ApplyScope { Services = { service!.Name }, KeepsDigests = true }, []);
             return await apply.StartRunAsync(new StartRunRequest(request) { Service = "", Project = project }, stop);
         }

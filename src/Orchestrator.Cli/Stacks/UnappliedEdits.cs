@@ -54,7 +54,7 @@ internal sealed record UnappliedEdits(ComposeResult Files, PlanStackResponse Pla
         var paths = next.Mounts.Select(mount => mount.Files?.Path).ToList();
         var deployed = VersionsIn(service.Spec.Container).ToLookup(each => each.Name, each => each.Version);
         return Plan.Actions.Any(action => action.Kind == "directory" && paths.Contains(action.Name))
-            || VersionsIn(next).Any(each => deployed.Contains(each.Name) && !deployed[each.Name].Contains(each.Version));
+            || VersionsIn(next).Any(each => deployed[each.Name].Any() && !deployed[each.Name].Contains(each.Version));
     }
 
     /// <summary>Returns whether anything but the contents of files would change.</summary>

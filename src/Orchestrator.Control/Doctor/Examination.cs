@@ -12,6 +12,7 @@ using Orchestrator.Control.Updates;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Standbys;
@@ -66,7 +67,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         return new ExamineResponse
         {
             Findings = { FindPresent(work) },
-            Questions = { Reminders.OfData(state) },
+            Questions = { DataReminders.Of(state) },
             Backups = { DataBackups.Of(state) },
             Survival = work.Get<ForecastLoop>().Newest,
         };
@@ -95,7 +96,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 BackupChecks.OfServers(state.Cluster, await servers),
                 (await servers).SelectMany(each => LoopFindings.Of(each.Member.Hostname, each.Facts?.Troubles ?? [])),
             },
-            Questions = { Reminders.OfData(state), RebootChecks.Of(nodes, await servers) },
+            Questions = { DataReminders.Of(state), RebootChecks.Of(nodes, await servers) },
             Backups = { DataBackups.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

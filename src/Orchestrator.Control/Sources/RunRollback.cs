@@ -17,8 +17,6 @@ internal sealed class RunRollback(SourceParts parts, GitSource source, GitRun ru
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
 
-    public static Rights RightsOn(string stack) => new Rights([new Grant { Stack = stack, Role = UserRole.Deployer }]);
-
     /// <returns>The words that tell what was done, or null if the run must leave the stack as it is.</returns>
     public async Task<string?> RunAsync(CancellationToken stop)
     {
@@ -39,7 +37,7 @@ internal sealed class RunRollback(SourceParts parts, GitSource source, GitRun ru
         }
         catch (RpcException e)
         {
-            var problem = new ForeignNames(parts.State, RightsOn(run.Stack)).Hide(e.Status.Detail);
+            var problem = new ForeignNames(parts.State, Rights.OfDeployer(run.Stack)).Hide(e.Status.Detail);
             return $"the stack cannot be rolled back: {new PrivateText(problem)}";
         }
     }
@@ -96,7 +94,7 @@ internal sealed class RunRollback(SourceParts parts, GitSource source, GitRun ru
             ?? throw Refusals.Denied("the token of the run was revoked");
         var caller = new Caller(null, "", false, new IPEndPoint(IPAddress.None, 0))
         {
-            Login = login, Rights = RightsOn(run.Stack), Stack = run.Stack,
+            Login = login, Rights = Rights.OfDeployer(run.Stack), Stack = run.Stack,
         };
         var record = new AuditRecord
         {

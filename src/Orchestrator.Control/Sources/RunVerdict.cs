@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 using Orchestrator.Model.Users;
 
@@ -52,7 +53,7 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         try
         {
             var verdict = await parts.Watches.JudgeAsync(request, stop).LastAsync(stop);
-            return new AnswerMask(parts.State, RunRollback.RightsOn(run.Stack), run.Stack).Apply(verdict);
+            return new AnswerMask(parts.State, Rights.OfDeployer(run.Stack), run.Stack).Apply(verdict);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {

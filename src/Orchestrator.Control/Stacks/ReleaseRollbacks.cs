@@ -4,8 +4,8 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
-using Orchestrator.Control.Sources;
 using Orchestrator.Model;
+using Orchestrator.Model.Checks;
 using Orchestrator.Model.Findings;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -42,8 +42,9 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         while (true)
         {
             var state = work.Store.State;
-            var releases = state.Stacks.Keys.Select(name => FailedRelease.Find(state, name)).OfType<FailedRelease>()
-                .ToList();
+            var releases = state.Stacks.Keys
+                .Select(name => FailedRelease.Find(state, name, ReturnObstacles.FindHeldFailure))
+                .OfType<FailedRelease>().ToList();
             foreach (var gone in _obstacles.Keys.Except(releases.Select(release => release.Failed.Stack)))
                 _obstacles.TryRemove(gone, out _);
             await Task.WhenAll(releases.Where(IsDue).Select(release => RollBackAsync(state, release, stop)));
@@ -72,7 +73,8 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         {
             var stack = stacks.ResolveReturn(state, release.Target, release.Plan, caller) with
             {
-                Consent = consent, ExpectedEdit = StackEdits.RevisionOf(state, name),
+                Consent = consent,
+                ExpectedEdit = StackEdits.RevisionOf(state, name),
             };
             await stacks.CommitAsync(stack, "", caller, stop);
             work.Logger.LogWarning("stack {Stack} was rolled back to apply {Apply}", name, release.Target.Number);
@@ -81,7 +83,7 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         {
             if (StackEdits.RevisionOf(work.Store.State, name) != StackEdits.RevisionOf(state, name))
                 return;
-            var text = new ForeignNames(state, RunRollback.RightsOn(name)).Hide(e.Status.Detail);
+            var text = new ForeignNames(state, Rights.OfDeployer(name)).Hide(e.Status.Detail);
             _obstacles[name] = new Obstacle(release, $"{new PrivateText(text)}", work.Clock.GetTimestamp());
         }
     }
@@ -97,7 +99,7 @@ internal sealed class ReleaseRollbacks(LeaderWork work, StackCalls stacks)
         return new Caller(null, "", false, new IPEndPoint(IPAddress.None, 0))
         {
             Name = FailedRelease.User, Stack = failed.Stack,
-            Rights = isConfined ? RunRollback.RightsOn(failed.Stack) : Rights.All,
+            Rights = isConfined ? Rights.OfDeployer(failed.Stack) : Rights.All,
             Actor = new Actor(Actors.Leader) { Name = FailedRelease.User, Confined = isConfined, Call = record },
         };
     }

@@ -233,7 +233,8 @@ internal sealed class StackCalls(
             (spec, offer) = (scope.Merge(), scope.Reduce(offer));
         var stack = await FollowedStacks.ResolveAsync(hints, spec, store.State, caller, held =>
             resolver.ResolveAsync(spec, offer, held, caller, cancellation, options: preview, written: written));
-        return (stack with { Scope = hints.Scope }).Remark(FindingKind.KeptServices, hints.Scope?.DescribeOrphans() ?? []);
+        return (stack with { Scope = hints.Scope })
+            .Remark(FindingKind.KeptServices, hints.Scope?.DescribeOrphans() ?? []);
     }
 
     private Operation RestartOf(Service service, ResolvedStack stack, Caller caller)

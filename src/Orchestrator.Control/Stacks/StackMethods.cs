@@ -9,7 +9,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>The methods for stacks and services, and the loops that scale services and take failed releases back.</summary>
+/// <summary>The methods for stacks and services, and the loops for scaling and for rollbacks.</summary>
 internal static class StackMethods
 {
     public static StackCalls Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)

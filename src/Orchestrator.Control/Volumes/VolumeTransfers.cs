@@ -3,7 +3,6 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;

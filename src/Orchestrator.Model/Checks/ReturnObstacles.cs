@@ -8,16 +8,22 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Checks;
 
 /// <summary>Finds the reasons why the cluster must not roll a service back by itself.</summary>
-internal static class ReturnObstacles
+public static class ReturnObstacles
 {
     /// <summary>Stands between the failure and the obstacle in the message of a rollout.</summary>
-    public const string Heading = "; not rolled back: ";
+    internal const string Heading = "; not rolled back: ";
 
-    public static string? Find(ServiceReturn way) => FindCertain(way) ?? FindInMounts(way);
+    /// <summary>Returns the failure of a service that has paused only because of <see cref="NeedsSurvey"/>.</summary>
+    public static string? FindHeldFailure(ClusterState state, Service service) =>
+        service.IsPausedByFailure() && service.Spec.Update?.FailureAction == FailureAction.Rollback
+        && WayBack.Plan(state, service) is { } way && NeedsSurvey(way)
+            ? service.Rollout.Message.Split(Heading)[0] : null;
+
+    internal static string? Find(ServiceReturn way) => FindCertain(way) ?? FindInMounts(way);
 
     /// <summary>Returns whether the only obstacle is a mount that may have no data, such as the directory of a release.
     /// Only its node can tell.</summary>
-    public static bool NeedsSurvey(ServiceReturn way) => FindCertain(way) is null && FindInMounts(way) is not null;
+    internal static bool NeedsSurvey(ServiceReturn way) => FindCertain(way) is null && FindInMounts(way) is not null;
 
     private static string? FindInMounts(ServiceReturn way) =>
         MountChecks.FindObstacle(way.State, way.Service, way.Target.Spec);

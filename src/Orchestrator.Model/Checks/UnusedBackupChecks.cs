@@ -1,7 +1,6 @@
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.Findings;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Checks;

@@ -1,4 +1,3 @@
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
@@ -9,10 +8,6 @@ namespace Orchestrator.Model.Doctor;
 /// </summary>
 public static class Reminders
 {
-    /// <summary>Returns the reminders about the places of data. They raise no alerts.</summary>
-    public static IEnumerable<Finding> OfData(ClusterState state) =>
-        MemberChecks.FindSharedNodes(state).Concat(ReplicaChecks.FindSplit(state));
-
     /// <summary>Moves the reminders of an examination from its findings to its questions.</summary>
     public static void MoveToQuestions(ExamineResponse response, ClusterState state, long nowMs)
     {

@@ -1,4 +1,3 @@
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -68,7 +67,7 @@ public static class AwaitedPorts
     private static IEnumerable<Replica> FindWitnesses(ClusterState state, Service service, Replica replica)
     {
         ulong?[] revisions = [replica.SpecRevision, .. FindReplaced(service).Select(version => version?.SpecRevision)];
-        return Handovers.FindPredecessors(state, service).Prepend(service)
+        return HandedEntries.FindPredecessors(state, service).Prepend(service)
             .SelectMany(each => state.ReplicasOf(each.Id).All.Take(MaxWitnesses))
             .Where(other => other.Observed?.OpenPorts.Count > 0
                 && (other.IsLive() || revisions.Contains(other.SpecRevision)));

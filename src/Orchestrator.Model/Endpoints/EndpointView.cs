@@ -1,4 +1,3 @@
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -86,8 +85,8 @@ public static class EndpointView
     private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)
     {
         endpoint.Ports.AddRange(
-            spec.Ports.Where(port => IsPublished(port) && Handovers.Serves(service, EntryPorts.NameOf(port))));
-        endpoint.Http.AddRange(spec.Http.Where(route => Handovers.Serves(service, EntryPorts.NameOf(route)))
+            spec.Ports.Where(port => IsPublished(port) && HandedEntries.Serves(service, EntryPorts.NameOf(port))));
+        endpoint.Http.AddRange(spec.Http.Where(route => HandedEntries.Serves(service, EntryPorts.NameOf(route)))
             .Select(r => r.Ordered ? WithCertificate(r, service) : r));
     }
 

@@ -38,7 +38,8 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "data-moves", "Volumes follow their services to another node. The note names their size.");
 
     public static readonly FindingKind Nodes = Note(
-        "nodes", "A service needs a device or an isolation that not each node has. Or that isolation weakens a setting.");
+        "nodes",
+        "A service needs a device or an isolation that not each node has. Or that isolation weakens a setting.");
 
     public static readonly FindingKind ProjectFiles = Note(
         "project-files",

@@ -29,7 +29,8 @@ public static class RegistryNames
 
     /// <summary>Returns when the tag got its digest, or 0.</summary>
     public static long FindPushMs(ClusterState state, RegistryName name) =>
-        state.Registry.Repositories.GetValueOrDefault(name.Repository)?.Tags.GetValueOrDefault(name.Tag)?.ChangedMs ?? 0;
+        state.Registry.Repositories.GetValueOrDefault(name.Repository)?.Tags.GetValueOrDefault(name.Tag)?.ChangedMs
+        ?? 0;
 
     // If a reference has a tag and a digest, the tag is ignored.
     private static string DigestOf(ClusterState state, string repository, string tag, string digest) =>

@@ -1,5 +1,4 @@
 using Orchestrator.Model.Changes;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -98,7 +97,7 @@ public static class Reconciler
         if (service is { Run: not null, Removing: false })
             new RunRound(round, service).Run();
         else if (service.Handover is not null)
-            EndHandover(round, service);
+            HandoverRound.Run(round, service);
         else if (service.IsAsleep())
             SleepRound.Run(round, service);
         else if (BlockedRound.FindStandIn(round.State, service) is { } standIn)
@@ -110,11 +109,5 @@ public static class Reconciler
             new BlueGreenRound(round, service, isRolledBack).Run();
         else
             new ServiceRound(round, service, round.State.ReplicasOf(service.Id), isRolledBack).Run();
-    }
-
-    private static void EndHandover(Round round, Service service)
-    {
-        if (Handovers.FindEndMs(round.State, service) is not { } endMs || round.IsPast(endMs))
-            round.Do(new Operation { RemoveService = new RemoveService { ServiceId = service.Id } });
     }
 }

@@ -99,7 +99,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         // No successor can come while a whole site shuts down.
         if (IsUrgent(replica) && state.Ranking.Count == 0)
             return true;
-        var wait = !DisruptionBudget.Allows(state, service, replica, _leaving) ? DisruptionBudget.Explain(state, service)
+        var wait = !DisruptionBudget.Allows(state, service, replica, _leaving)
+            ? DisruptionBudget.Explain(state, service)
             : IsUrgent(replica) ? null : MemberTurns.FindWait(service, replica);
         if (wait is not null)
             Explain(replica, Explanation.KeptAvailable(wait));

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Services;

@@ -1,6 +1,5 @@
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Services;
@@ -9,8 +8,6 @@ namespace Orchestrator.Model.Services;
 /// still call it, and a renamed service cannot take its routes and ports before it listens.</summary>
 internal static class Handovers
 {
-    private const long MaxMs = 600_000;
-
     /// <summary>Call this when an apply has changed the services of a stack.</summary>
     public static void Plan(Draft draft, string stack)
     {
@@ -20,8 +17,8 @@ internal static class Handovers
         var leaving = all.FindAll(service => service.Handover is not null);
         if (leaving.Count == 0 && staying.Exists(other => other.SpecRevision == draft.Revision))
             leaving = all.FindAll(service => service.Removing && MayStay(draft, service));
-        var starting = staying.FindAll(service => service is { History.Count: 0, Stopped: false } && service.IsUnderWay()
-            || service.AwaitedEntries.Count > 0);
+        var starting = staying.FindAll(service => service.AwaitedEntries.Count > 0
+            || (service is { History.Count: 0, Stopped: false } && service.IsUnderWay()));
         foreach (var old in leaving)
         {
             var entries = starting.SelectMany(next => FindCommon(old.Spec, next.Spec));
@@ -38,31 +35,6 @@ internal static class Handovers
         foreach (var next in draft.Services.Where(s => s.Stack == old.Stack && s.AwaitedEntries.Count > 0).ToList())
             Await(draft, next, [.. next.AwaitedEntries.Except(old.Handover.Entries)]);
     }
-
-    /// <summary>Returns the time at which the handover ends at the latest, or null if it is over.</summary>
-    public static long? FindEndMs(ClusterState state, Service old)
-    {
-        var replicas = state.ReplicasOf(old.Id).All.Where(replica => replica.IsServing()).ToList();
-        var awaited = state.Services.Values.Where(other => other.Stack == old.Stack
-            && other is { Removing: false, Stopped: false, Run: null } && other.IsUnderWay()
-            && (other.SpecRevision >= old.Handover.Revision || other.IsRollback())).ToList();
-        // The new replicas may need its room, and a drain must not wait for it.
-        var isInTheWay = awaited.Exists(other => state.ReplicasOf(other.Id).All.Any(replica => replica.HasNoPlace()))
-            || replicas.Exists(replica => state.Nodes.GetValueOrDefault(replica.NodeId) is var node
-                && (!node.Answers() || node.IsDraining()));
-        return replicas.Count > 0 && !isInTheWay && (awaited.Count > 0 || FailedRelease.Find(state, old.Stack) != null)
-            ? state.Histories.GetValueOrDefault(old.Stack)?.Applies
-                .LastOrDefault(apply => apply.Revision == old.Handover.Revision)?.AtMs + MaxMs : null;
-    }
-
-    /// <summary>Returns whether a route or a published port leads to the replicas of this service now.</summary>
-    public static bool Serves(Service service, string entry) =>
-        service.Handover?.Entries.Contains(entry) ?? !service.AwaitedEntries.Contains(entry);
-
-    /// <summary>Returns the removed services whose entries this one will get.</summary>
-    public static IEnumerable<Service> FindPredecessors(ClusterState state, Service next) =>
-        next.AwaitedEntries.Count == 0 ? [] : state.Services.Values.Where(
-            old => old.Stack == next.Stack && old.Handover?.Entries.Intersect(next.AwaitedEntries).Any() == true);
 
     // A service that may not run twice must not run beside its renamed self either.
     private static bool MayStay(Draft draft, Service service) =>

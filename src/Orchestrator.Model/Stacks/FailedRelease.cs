@@ -1,6 +1,4 @@
-using Orchestrator.Model.Checks;
 using Orchestrator.Model.Services;
-using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -32,11 +30,13 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
             || ServicesOf(state, made).Any(service => service.FindRolledBackVersion()?.SpecRevision == revision));
 
     /// <summary>Returns null if the last apply has not failed, or if nothing of it is left.</summary>
-    public static FailedRelease? Find(ClusterState state, string stack)
+    /// <param name="findHeldFailure">Returns the failure of a paused service that may go back with its stack.</param>
+    public static FailedRelease? Find(
+        ClusterState state, string stack, Func<ClusterState, Service, string?>? findHeldFailure = null)
     {
         if (state.Histories.GetValueOrDefault(stack)?.Applies
                 is not [.., var target, { RollbackRights: not RollbackRights.None } last] applies
-            || FindFailure(state, last) is not { } failure || !IsLeftBySource(state, last))
+            || FindFailure(state, last, findHeldFailure) is not { } failure || !IsLeftBySource(state, last))
             return null;
         var present = PresentStacks.WithVersions(state, stack);
         var earlier = new EarlierRelease(state, target, last, present).Compose();
@@ -55,10 +55,12 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
         .Select(spec => state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name))).OfType<Service>()
         .Where(service => !service.Removing);
 
-    private static ReleaseFailure? FindFailure(ClusterState state, StackApply apply)
+    private static ReleaseFailure? FindFailure(
+        ClusterState state, StackApply apply, Func<ClusterState, Service, string?>? findHeldFailure)
     {
         var failed = (from service in ServicesOf(state, apply)
                       let reason = FindReason(state, service, apply.Revision)
+                          ?? (service.SpecRevision == apply.Revision ? findHeldFailure?.Invoke(state, service) : null)
                       where reason is not null
                       select (service.Name, Reason: reason)).ToList();
         return failed.Count == 0 ? null : new ReleaseFailure
@@ -71,12 +73,8 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
     {
         if (service.FindLeftVersion() is { } left)
             return left.SpecRevision == revision && Versions.FateOf(left) == VersionFate.Failed ? left.Message : null;
-        if (service.SpecRevision != revision || service.Spec.Update?.FailureAction != FailureAction.Rollback)
-            return null;
-        if (service.AwaitedEntries.Count > 0)
-            return FindCrashes(state, service);
-        return service.IsPausedByFailure() && WayBack.Plan(state, service) is { } way
-            && ReturnObstacles.NeedsSurvey(way) ? service.Rollout.Message.Split(ReturnObstacles.Heading)[0] : null;
+        return service.SpecRevision == revision && service.AwaitedEntries.Count > 0
+            && service.Spec.Update?.FailureAction == FailureAction.Rollback ? FindCrashes(state, service) : null;
     }
 
     // A new service has no earlier version. But one that takes the routes of a removed service is its next version.
@@ -89,7 +87,7 @@ public sealed record FailedRelease(StackApply Failed, StackApply Target, ReturnP
     // A run takes back its own apply, unless it has ended before the failure.
     private static bool IsLeftBySource(ClusterState state, StackApply apply) => apply.Origin is not { } origin
         || (state.Sources.GetValueOrDefault(origin.Source) is { Settings.KeepsFailed: false } source
-            && source.FindRun(origin.Run)?.State == GitRunState.Succeeded);
+            && source.Runs.Any(run => run.Number == origin.Run && run.State == GitRunState.Succeeded));
 
     private static bool AreAlike(StackSpec earlier, StackSpec present) =>
         earlier.Services.Count == present.Services.Count && earlier.Services.All(spec =>

@@ -1,4 +1,3 @@
-using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 using static Orchestrator.Model.Specs.DefaultKeys;

@@ -10,6 +10,8 @@ public sealed class Rights(IReadOnlyList<Grant> grants)
 
     public static Rights All { get; } = new([new() { Role = UserRole.Owner }]);
 
+    public static Rights OfDeployer(string stack) => new([new Grant { Stack = stack, Role = UserRole.Deployer }]);
+
     public IReadOnlyList<Grant> Grants => grants;
 
     public bool OwnsCluster => Has(Right.Own, Cluster);

@@ -1,4 +1,3 @@
-using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Status;

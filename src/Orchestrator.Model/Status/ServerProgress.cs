@@ -25,7 +25,10 @@ internal static class ServerProgress
         var missing = newest.FindAll(r => !r.IsServing() && !r.IsDone(service.Spec));
         var done = newest.Count(r => r.IsDone(service.Spec));
         var good = Math.Min(status.Asked - status.Lacking, status.Running - status.Misplaced + done);
-        var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null) { Serving = status.Serving };
+        var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null)
+        {
+            Serving = status.Serving,
+        };
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
         if (FindUnserved(status, found, newest, waiting) is { } unserved)
@@ -37,7 +40,8 @@ internal static class ServerProgress
             && missing.TrueForAll(replica => service.HasWorked(SlotOf(replica, replicas))))
             return found with
             {
-                Good = status.Asked, Detail = "it waits for its next run",
+                Good = status.Asked,
+                Detail = "it waits for its next run",
                 Warning = WarnOfLoop(status, missing, replicas),
             };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
@@ -92,7 +96,9 @@ internal static class ServerProgress
         var mustRun = spec.HasClients() || status.Service.IsPausedByFailure();
         return !mustRun || newest.Find(replica => replica.IsDone(spec)) is not { } ended ? null : found with
         {
-            Outcome = Outcome.Failed, Good = status.Serving, Culprit = ended,
+            Outcome = Outcome.Failed,
+            Good = status.Serving,
+            Culprit = ended,
             Detail = $"{ReplicaText.Name(ended)} is a server, but has ended with exit code 0; keep the program in the "
                 + "foreground, or make the service a job",
         };

@@ -34,7 +34,8 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         BeginAgainAfterJobs(services, now);
         var verdict = (JudgeRollback(_latest, services, now) ?? Judge(services, now)) with
         {
-            Services = services, Notes = notes,
+            Services = services,
+            Notes = notes,
         };
         return verdict.State == VerdictState.Failed ? Advise(verdict, _latest) : verdict;
     }

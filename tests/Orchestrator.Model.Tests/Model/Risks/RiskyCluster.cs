@@ -53,7 +53,7 @@ internal sealed class RiskyCluster
         return risks;
     }
 
-    public List<Finding> Reminders => [.. Orchestrator.Model.Doctor.Reminders.OfData(Cluster.State)];
+    public List<Finding> Reminders => [.. DataReminders.Of(Cluster.State)];
 
     /// <summary>Makes a change, and returns its notes, too.</summary>
     public IReadOnlyList<ChangeFinding> DoAsScript(Operation operation)

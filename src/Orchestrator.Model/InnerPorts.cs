@@ -1,4 +1,4 @@
-namespace Orchestrator.Model.Endpoints;
+namespace Orchestrator.Model;
 
 /// <summary>A file need not name the ports on which other services call, so only the replicas show them.</summary>
 public static class InnerPorts
