@@ -71,12 +71,20 @@ public static class StackPlan
                 PlannedVerb.Create, "service", spec.Name,
                 [.. RecommendedDefaults.Describe(spec).Select(line => ComposeValues.Marked(line, isDefault: true))]);
         spec = Autoscaler.Keep(known.Spec, spec);
-        // The first apply after an upgrade records the platforms, which is no change for the user.
-        if (SpecPlatforms.Without(known.Spec).Equals(SpecPlatforms.Without(spec)))
+        if (VisiblePartOf(known.Spec).Equals(VisiblePartOf(spec)))
             return Action(PlannedVerb.Unchanged, "service", spec.Name, []);
         var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec, state.FormatLevel)
             || MovesReplicas(state, known, spec) || RestartsForLists(state, known, spec);
         return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
+    }
+
+    // The first apply from a file records the platforms and the missing restart policy, which the user has not changed.
+    private static ServiceSpec VisiblePartOf(ServiceSpec spec)
+    {
+        var part = SpecPlatforms.Without(spec).Clone();
+        part.Restart?.IsUnwritten = false;
+        part.DefaultKeys.Remove(DefaultKeys.RestartKey);
+        return part;
     }
 
     // A running replica can change its list, but it cannot get its first one or lose its last one.

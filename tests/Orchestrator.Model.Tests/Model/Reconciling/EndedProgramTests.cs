@@ -1,5 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.History;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Tests.Model.Status;
 using Xunit;
 using static Orchestrator.Tests.Model.Reconciling.ReleaseStory;
@@ -30,6 +32,17 @@ public sealed class EndedProgramTests
         Assert.Equal(restarts, new Timeline(before, story.Cluster.State, 0).Events
             .Any(each => each.Text == "shop/seed.1 ended on a: exit code 0"));
         Assert.Equal(VerdictState.Up, story.Cluster.AwaitVerdict().State);
+    }
+
+    [Fact]
+    public void A_plan_shows_no_change_for_the_missing_policy()
+    {
+        var story = new ReleaseStory(Plain("worker"));
+        var stored = story.Cluster.State.Stacks["shop"].Spec.WithoutDefaults();
+        RecommendedDefaults.Fill(stored, new WrittenKeys(), FormatLevel.Seventh);
+
+        Assert.All(
+            StackPlan.Compute(story.Cluster.State, stored), action => Assert.Equal(PlannedVerb.Unchanged, action.Verb));
     }
 
     [Fact]
