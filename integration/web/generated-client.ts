@@ -5,4 +5,5 @@ import createClient from "openapi-fetch";
 const [baseUrl, stack, compose] = process.argv.slice(2);
 const client = createClient<paths>({ baseUrl, headers: { authorization: `Bearer ${process.env.TOKEN}` } });
 const { data, error } = await client.POST("/v1/Api/ApplyCompose", { body: { stack, compose, wait: true } });
-console.log(error?.message ?? `${data?.verdict?.state} ${data?.verdict?.message}`);
+const answer = data ?? error;
+console.log("verdict" in answer ? `${answer.verdict?.state} ${answer.verdict?.message}` : JSON.stringify(answer));

@@ -57,6 +57,8 @@ public sealed class OpenApiFile
                 ["default"] = Body("A refusal.", "application/json", Refer("ApiError")),
             },
         };
+        if (rpc.OutputType.FullName == ApplyStackResponse.Descriptor.FullName)
+            operation["responses"]!["424"] = Body("The stack has not come up.", answers, Refer(rpc.OutputType));
         if (method.Row.Needs.Length == 0)
             operation["security"] = new JsonArray();
         return operation;
