@@ -26,11 +26,17 @@ internal sealed class WaysBack(SimulatedCluster cluster) : Invariant(cluster)
             if (before.Services.GetValueOrDefault(service.Id) is { } old && old.SpecRevision != service.SpecRevision)
                 CheckVersion(old, service, entry.Change);
             NoteProof(service);
+            if (entry.Change.Operations.Any(each => AsksFor(each.PutStack, service)))
+                _returnedJobs.Remove(service.Id);
         }
         foreach (var made in entry.Change.Operations.Select(operation => operation.CreateReplica).OfType<Replica>())
             if (_returnedJobs.GetValueOrDefault(made.ServiceId) == made.SpecRevision)
                 throw Violation($"a rollback without a person has started {made.ServiceId}");
     }
+
+    // A person who applies a file with the returned job has asked for its run.
+    private static bool AsksFor(PutStack? put, Service job) => put is { Reverts: false }
+        && put.Spec.Name == job.Stack && put.Spec.Services.Any(spec => spec.Name == job.Spec.Name);
 
     // A first version that is replaced just as it comes up is known as good only from the history.
     private void NoteProof(Service service)
