@@ -12,7 +12,7 @@ call() { # METHOD JSON
     -w '%{http_code}' "https://10.99.0.1:4603/v1/Api/$1" -d "$2"
 }
 deploy() { # RELEASE COMMAND
-  local file="services: {web: {$base, command: [$2, '9999']}, worker: {$idle, environment: {RELEASE: '$1'}}}"
+  local file="services: {web: {$base, command: ['$2', '9999']}, worker: {$idle, environment: {RELEASE: '$1'}}}"
   call ApplyCompose "$(jq -n --arg file "$file" '{stack: "shop", compose: $file, wait: true}')"
 }
 within 30 '[ "$(call ListServices "{\"stack\": \"shop\"}")" = 200 ]' || missing "the HTTP API does not answer"

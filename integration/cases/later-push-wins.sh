@@ -4,15 +4,14 @@
 # shellcheck source=integration/cases/lib.sh
 . "$(dirname "$0")/lib.sh"
 cluster 1
-build() { # TAG TEXT
+build() { # TAG TEXT [OPTION]
   laptop sh -c "printf 'FROM $box\nCOPY release /\n' >Dockerfile; echo $2 >release"
-  must orc build -t "$registry/app:$1" .
+  must orc build -t "$registry/app:$1" "${@:3}" .
 }
 # The cluster must not see the pushed image under its final name, so only the registry gets that tag.
 push() { # TEXT
   local url=http://$registry/v2/app/manifests type=application/vnd.oci.image.manifest.v1+json
-  build "$1" "$1"
-  must orc push "$registry/app:$1"
+  build "$1" "$1" --push
   must on client curl -sf --noproxy '*' -H "Accept: $type" -o "$work/manifest" "$url/$1"
   must on client curl -sf --noproxy '*' -X PUT -H "Content-Type: $type" --data-binary "@$work/manifest" "$url/latest"
 }
