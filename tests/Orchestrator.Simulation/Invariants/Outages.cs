@@ -33,6 +33,8 @@ internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
                 _paged.Remove(service.Id);
             else
                 _unreachedAtMs[service.Id] = nowMs;
+        // An outage ends with its service. A later service of the same name may have one of its own.
+        _paged.IntersectWith(Cluster.Log.Newest.Services.Keys);
         if (_loop.Next() is { } message)
             Read(message);
         foreach (var (id, sinceMs) in _since)
