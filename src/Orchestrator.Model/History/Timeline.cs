@@ -24,7 +24,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
         .Concat(Failures.Select(r => Of(r, EventKind.Crash, $"failed on {HostOf(r)}: {ReplicaText.Reason(r)}")))
         .Concat(Ends()).Concat(LeftFiles()).Concat(Moves()).Take(EventsMost);
 
-    // Nobody has asked for the end of a program that is started again, or that has clients.
+    // An exit with 0 is a crash if the service has clients or restarts its program, because it was meant to run on.
     private IEnumerable<ClusterEvent> Ends() =>
         from replica in _replicas
         where replica.Now is { Desired: DesiredState.DesiredRunning, Observed.State: ReplicaState.Complete }
