@@ -21,6 +21,7 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     // time. `orc-runtime keeper` still knows the real time and enforces the lease.
     private long _heardMs = nowMs();
     private long _ledMs = nowMs();
+    private long _registeredMs;
     private long _received, _applied;
     private (long SentMs, long Received)? _next;
     private long _admittedMs;
@@ -37,6 +38,17 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
         {
             lock (_lock)
                 return nowMs() - _heardMs;
+        }
+    }
+
+    /// <summary>The time since a leader has last answered. A slow start of the agent does not count after that.
+    /// </summary>
+    public long UnansweredMs
+    {
+        get
+        {
+            lock (_lock)
+                return nowMs() - Math.Max(_heardMs, _registeredMs);
         }
     }
 
@@ -58,6 +70,13 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     /// confirmed the node.
     /// </summary>
     public MachinePauses Pauses { get; } = new(nowMs);
+
+    /// <summary>Notes that a leader has accepted this node. Only a confirmed heartbeat renews the lease.</summary>
+    public void NoteRegistration()
+    {
+        lock (_lock)
+            _registeredMs = nowMs();
+    }
 
     /// <summary>
     /// Counts a message with assignments that has arrived. Until it is applied, no replica that must not run twice

@@ -72,6 +72,7 @@ internal sealed class AgentSession(
         if (call.ResponseStream.Current.Registered is not { } registered)
             throw new IOException("the server's first message was not a registration");
         lease.Pauses.Hear(registered.ClusterMs);
+        lease.NoteRegistration();
         IsRegistered = true;
         node.Accept(registered);
         logger.LogInformation(

@@ -29,7 +29,7 @@ internal sealed class OrderlyStop(
     private IEnumerable<ReplicaRunner> Leaving => replicas.All.Where(replica =>
         !replica.Assignment.Spec.HasStandby() && !replica.Assignment.IsOfJob() && !replica.Observed.State.IsFinal());
 
-    private bool HasLeader => lease.UnconfirmedMs < LeaderlessMs;
+    private bool HasLeader => lease.UnansweredMs < LeaderlessMs;
 
     public async Task RunAsync(Func<Task<bool>> isShuttingDown)
     {

@@ -40,6 +40,36 @@ public sealed class OrderlyStopTests
         Assert.True(_machine.Ended.IsCompleted);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_slow_start_does_not_hide_the_leader_from_a_shutdown(bool isRegistered)
+    {
+        await using var lab = await PoolLab.OpenAsync();
+        // A node with a standby would announce its shutdown in any case.
+        var parts = new StandbyParts(lab.Engine, BootTime.Provider, NullLogger.Instance)
+        {
+            Identity = () => throw new InvalidOperationException(), Now = () => default,
+            Pull = (_, _) => Task.CompletedTask, Extend = (_, _) => { },
+        };
+        var node = new StandbyNode(parts, () => { });
+        var nowMs = 1L;
+        var lease = new NodeLease(() => nowMs, _ => { });
+        nowMs += 20_000;
+        if (isRegistered)
+            lease.NoteRegistration();
+        var replicas = new ReplicaTable(_machine, BootTime.Provider, CancellationToken.None);
+
+        await new OrderlyStop(node, replicas, lease, AnnounceAsync, BootTime.Provider, NullLogger.Instance)
+            .RunAsync(() => Task.FromResult(true));
+
+        Assert.Equal(isRegistered ? [PlannedStop.StopMachine] : [], _announced);
+    }
+
+    private Task AnnounceAsync(PlannedStop stop, CancellationToken limit)
+    {
+        _announced.Enqueue(stop);
+        return Task.CompletedTask;
+    }
+
     private async Task StopAsync(bool shutsDown, bool standbyAsks)
     {
         await using var lab = await PoolLab.OpenAsync();
@@ -49,11 +79,6 @@ public sealed class OrderlyStopTests
         using var ended = new CancellationTokenSource(2 * Wait.Limit);
         var replicas = new ReplicaTable(_machine, BootTime.Provider, ended.Token);
         replicas.Resume([new ReplicaRecord(Writer(), new Observed { State = ReplicaState.Running })]);
-        Task AnnounceAsync(PlannedStop stop, CancellationToken limit)
-        {
-            _announced.Enqueue(stop);
-            return Task.CompletedTask;
-        }
 
         var stopping = new OrderlyStop(
             owner.Node, replicas, _machine.Lease, AnnounceAsync, BootTime.Provider, NullLogger.Instance)
