@@ -27,7 +27,10 @@ public sealed class TidyTests
         ["Upgrading"] = ["Linux", "Model", "Oci"],
         ["Backups"] = ["Model"],
         ["Control"] =
-            ["Backups", "Compose", "Execution", "Linux", "Model", "Oci", "Passwords", "Transport", "Upgrading"],
+        [
+            "Backups", "Compose", "Dockerfiles", "Execution", "Linux", "Model", "Oci", "Passwords", "Transport",
+            "Upgrading",
+        ],
         ["Web"] = ["Transport"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],
         ["Http"] = ["Execution", "Linux", "Model", "Passwords"],

@@ -30,7 +30,7 @@ internal sealed class RelayedBuilds(NodeRelay relay, NodeLogins logins)
             requests.Current.Options = Confine(requests.Current.Options, confinement, state);
         var node = await relay.FindBuilderAsync(context);
         Isolate(requests.Current.Options, Caller.Of(context), state, node);
-        using var loan = logins.Lend(node.Id, image: null);
+        using var loan = logins.Lend(node.Id, BuildImages.Of(requests.Current.Options, node));
         await relay.CallAsync<BuildOutput>(
             node, RelayedContainers.FromCurrent(requests), responses.WriteAsync, context);
     }

@@ -17,11 +17,10 @@ internal sealed class NodeLogins(ReplicatedStore store, RegistryOptions registri
 
     private readonly ConcurrentDictionary<Loan, bool> _loans = [];
 
-    /// <summary>Lets a node have the login for an image until the result is disposed.</summary>
-    /// <param name="image">Null for a build, of whose base images only the node learns.</param>
-    public IDisposable Lend(string nodeId, string? image)
+    /// <summary>Lets a node have the logins for these images until the result is disposed.</summary>
+    public IDisposable Lend(string nodeId, params IReadOnlyList<string> images)
     {
-        var loan = new Loan(_loans, nodeId, image);
+        var loan = new Loan(_loans, nodeId, images);
         _loans[loan] = true;
         return loan;
     }
@@ -30,8 +29,7 @@ internal sealed class NodeLogins(ReplicatedStore store, RegistryOptions registri
     {
         // Only the leader checks this. If the leader is locked, it forwards the request to another server, which may
         // not know the newest replicas yet.
-        if (!store.IsLeader || _loans.Keys.Any(loan => loan.NodeId == nodeId && loan.Image is null)
-            || ImagesOf(nodeId).Any(image => IsSource(registry, image)))
+        if (!store.IsLeader || ImagesOf(nodeId).Any(image => IsSource(registry, image)))
             return true;
         await store.ReadBarrierAsync(cancellation);
         return ImagesOf(nodeId).Any(image => IsSource(registry, image))
@@ -39,7 +37,7 @@ internal sealed class NodeLogins(ReplicatedStore store, RegistryOptions registri
     }
 
     private IEnumerable<ImageReference> ImagesOf(string nodeId) =>
-        _loans.Keys.Where(loan => loan.NodeId == nodeId).Select(loan => loan.Image).OfType<string>()
+        _loans.Keys.Where(loan => loan.NodeId == nodeId).SelectMany(loan => loan.Images)
             .Concat(NodePulls.ImagesOf(store.State, nodeId)).Distinct()
             .Select(name => ImageReference.TryParse(name, out var image, out _) ? image : null)
             .OfType<ImageReference>();
@@ -74,11 +72,12 @@ internal sealed class NodeLogins(ReplicatedStore store, RegistryOptions registri
         return isAsked;
     }
 
-    private sealed class Loan(ConcurrentDictionary<Loan, bool> all, string nodeId, string? image) : IDisposable
+    private sealed class Loan(ConcurrentDictionary<Loan, bool> all, string nodeId, IReadOnlyList<string> images)
+        : IDisposable
     {
         public string NodeId => nodeId;
 
-        public string? Image => image;
+        public IReadOnlyList<string> Images => images;
 
         public void Dispose() => all.TryRemove(this, out _);
     }

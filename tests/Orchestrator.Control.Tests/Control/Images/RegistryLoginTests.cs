@@ -81,7 +81,11 @@ public sealed class RegistryLoginTests
     }
 
     [Theory]
-    [InlineData("LocalBuilds/Build", "'options':{'tags':['shop-web']}", "ops")]
+    [InlineData("LocalBuilds/Build", "'options':{'dockerfile':'FROM IMAGE'}", "ops")]
+    [InlineData("LocalBuilds/Build", @"'options':{'dockerfile':'ARG A\nFROM $A','buildArgs':{'A':'IMAGE'}}", "ops")]
+    [InlineData("LocalBuilds/Build", @"'options':{'dockerfile':'FROM scratch\nCOPY --from=IMAGE /a /'}", "ops")]
+    [InlineData("LocalBuilds/Build", "'options':{'dockerfile':'FROM scratch','cacheFrom':['IMAGE']}", "ops")]
+    [InlineData("LocalBuilds/Build", "'options':{'dockerfile':'FROM elsewhere.example.org/app:1'}", "")]
     [InlineData("LocalImages/Pull", "'reference':'IMAGE'", "ops")]
     [InlineData("LocalImages/Push", "'reference':'IMAGE'", "ops")]
     [InlineData("LocalImages/Pull", "'reference':'elsewhere.example.org/app:1'", "")]
