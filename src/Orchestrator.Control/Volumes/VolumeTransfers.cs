@@ -65,6 +65,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             else
                 caller.Need(Right.Operate, other.Stack);
         var names = moves.ConvertAll(move => move.Volume.Name);
+        if (names.Select(name => MoveWarnings.FindObstacle(store.State, name, from, to)).Max() is { } obstacle)
+            throw Refusals.Precondition(obstacle);
         await CheckAsync(names, from, to, new Consent(request.Accept), responses, stop.Token);
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (moves[0].Copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))

@@ -47,6 +47,19 @@ public sealed class VolumeSwitchTests : IAsyncLifetime
         Assert.Equal("is on b already", await MoveAsync(Log));
     }
 
+    [Fact]
+    public async Task A_move_to_a_node_that_the_constraints_exclude_stops_nothing()
+    {
+        var db = Specs.Service("db").Mount("data").Mount("log").With(spec => spec.Constraints.Add("node.hostname==a"));
+        await _cluster.DoAsync(Specs.Put(Specs.Stack("shop", db).WithItsVolumes()));
+        var before = Running.Id;
+
+        var refusal = await RefusalAsync(() => MoveAsync(Data));
+
+        Assert.Contains("the constraints of shop/db exclude b", refusal, StringComparison.Ordinal);
+        Assert.Equal((before, ("a", "a")), (Running.Id, NodesIn(_cluster.State)));
+    }
+
     [Theory, InlineData(Data), InlineData(Log)]
     public async Task A_failed_last_pass_leaves_all_volumes_where_they_were(string failing)
     {
