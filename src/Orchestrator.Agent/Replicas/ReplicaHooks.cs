@@ -34,6 +34,8 @@ internal sealed class ReplicaHooks(IReplicaMachine machine, TimeProvider time)
     public async Task<TimeSpan> BeforeStopAsync(Assignment replica, bool isFenced, CancellationToken cancellation)
     {
         var (grace, began) = (ContainerSetup.Grace(replica.Spec.Container), time.GetTimestamp());
+        if (replica.Ending is { HasStopMs: true } ending && !isFenced)
+            grace = TimeSpan.FromMilliseconds(ending.StopMs);
         if (_hasBegunStop || replica.Spec.Container.PreStop.Count == 0)
             return grace;
         _hasBegunStop = true;

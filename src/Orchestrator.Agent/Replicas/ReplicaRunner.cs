@@ -391,7 +391,8 @@ internal sealed partial class ReplicaRunner : IDisposable
 
     private async Task StopAsync(IContainer container, CancellationToken cancellationToken)
     {
-        if (Assignment.GivenUp || (_wasGivenUp && Assignment.Spec.IsFenced()))
+        if (Assignment.GivenUp || (_wasGivenUp && Assignment.Spec.IsFenced())
+            || Assignment.Ending is { HasStopMs: true, StopMs: 0 })
         {
             await container.StopAsync(TimeSpan.Zero, cancellationToken);
             return;
@@ -402,7 +403,7 @@ internal sealed partial class ReplicaRunner : IDisposable
         var handlesSignal = _machine.WatchStopAsync(Assignment, cancellationToken);
         await container.StopAsync(grace, cancellationToken);
         var reason = KillReasons.Describe(await handlesSignal);
-        _killReason = KillReasons.IsAskedFor(Assignment.Spec) ? null : reason;
+        _killReason = KillReasons.IsAskedFor(Assignment.Spec) || Assignment.Ending?.HasStopMs == true ? null : reason;
     }
 
     private async Task FinishAsync()

@@ -32,6 +32,8 @@ internal sealed class ReplicaSurroundings(
     : IReplicaMachine, IDisposable
 {
     private static readonly TimeSpan s_moment = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ReleasePause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromMinutes(1);
 
     // Limits how many replicas do work on the machine at the same time, such as creating their containers. Pulls of
     // images are not limited, so a pull that hangs blocks no other replica.
@@ -239,9 +241,18 @@ internal sealed class ReplicaSurroundings(
         var options = joined is null ? ContainerSetup.Of(replica, image, attachment, files)
             : ContainerSetup.Of(InNetworkOf(joined.Assignment, replica), image, AttachmentOf(joined), files);
         options = options with { SecretVariables = variables };
+        await AwaitFilesAsync(replica, cancellationToken);
         using var turn = await TakeTurnAsync(cancellationToken);
         await Task.Run(() => Create(replica, Owners.Join(replica, owners, options)), cancellationToken);
         return attachment;
+    }
+
+    // A node reports the end of a replica before it has put the files aside.
+    private async Task AwaitFilesAsync(Assignment replica, CancellationToken cancellationToken)
+    {
+        var began = Time.GetTimestamp();
+        while (Engine.Find(replica.FilesOf) is { IsReleased: false } && Time.GetElapsedTime(began) < ReleaseTimeout)
+            await Task.Delay(ReleasePause, Time, cancellationToken);
     }
 
     public bool Renews => true;
@@ -281,7 +292,10 @@ internal sealed class ReplicaSurroundings(
             mount is BindMount bind && Files.IsCopy(bind.Source) ? Secrets.Copy(replica.ReplicaId, bind) : mount;
         if (options.Isolation != IsolationLevel.None)
             options = options with { Mounts = [.. options.Mounts.Select(Separate)] };
-        var created = Engine.Create(Sockets.Provide(replica, options)).Record;
+        var container = Engine.Create(Sockets.Provide(replica, options));
+        if (Engine.Find(replica.FilesOf) is { } giver)
+            KeptLayer.HandOver(giver, container);
+        var created = container.Record;
         Paths.Note(replica, created.CreatedAtUnixMs);
         Unnamed.Watch(replica.ReplicaId, created.Volumes);
         _identities.Write(replica);
@@ -402,7 +416,7 @@ internal sealed class ReplicaSurroundings(
         if (Engine.Find(replica.ReplicaId) is { } container)
         {
             await container.StopAsync(TimeSpan.Zero);
-            await Engine.ReleaseAsync(container);
+            await Engine.ReleaseAsync(container, keepsFiles: replica.Ending?.KeepsFiles == true);
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
         Engine.Users.Release(replica.ReplicaId);

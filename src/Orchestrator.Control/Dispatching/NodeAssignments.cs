@@ -265,6 +265,9 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         PortsMayDiffer = AwaitedPorts.MayDiffer(state, replica),
         AwaitsClient = state.Services.GetValueOrDefault(replica.ServiceId)?.Run?.Attached == true,
         ProjectHome = state.Stacks.GetValueOrDefault(replica.Stack)?.Project?.Home ?? "",
+        Ending = replica.Desired == DesiredState.DesiredShutdown
+            ? Endings.Of(state.Services.GetValueOrDefault(replica.ServiceId), replica) : null,
+        FilesOf = Endings.FindGiver(state, replica) is { } giver && giver.NodeId == nodeId ? giver.Id : "",
     };
 
     private Assignment AssignmentOf(FoundReplica held) => new()

@@ -95,7 +95,9 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
             CheckUndo(steer, store.State, caller);
         else if (request.Verb is not RolloutVerb.RolloutPause)
             new Confinement(caller, store.State, null).CheckStart(id);
-        var change = new Change { RequestId = request.RequestId, Operations = { steer } };
+        var how = request.Verb == RolloutVerb.RolloutRestart ? request.Ending : null;
+        var ending = Endings.Order(store.State, service.Stack, [service.Name], how);
+        var change = new Change { RequestId = request.RequestId, Operations = { steer, ending } };
         var consent = new Consent(request.Accept);
         var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return new SteerRolloutResponse

@@ -195,7 +195,7 @@ internal sealed class StackCalls(
             Operations = { stack.Renames, new Operation { PutStack = PutOf(stack, caller) }, made },
         };
         change.Operations.Add(stack.Restarted.Select(service => RestartOf(service, stack, caller)));
-        change.Operations.Add(stack.Scope?.Renewals ?? []);
+        change.Operations.Add(stack.Scope?.Sequels ?? []);
         var consent = stack.Consent with { Facts = stack.Facts };
         var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
         return new()

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Stacks;
@@ -27,14 +28,16 @@ internal sealed class StackSwitch(ReplicatedStore store, Proposals proposals)
     {
         if (request.Services.Count > SpecRules.ServicesMax)
             throw Refusals.Invalid($"stack {request.Name}: name at most {SpecRules.ServicesMax} services");
-        var change = new Operation
+        var turn = new Operation
         {
             SwitchStack = new SwitchStack
             {
                 Name = request.Name, Stopped = isStopped, Services = { request.Services }, Down = request.Down,
             },
         };
-        var result = await proposals.ProposeAsync(change, request.RequestId, caller.Actor, stop);
+        var ending = Endings.Order(store.State, request.Name, request.Services, isStopped ? request.Ending : null);
+        var change = new Change { RequestId = request.RequestId, Operations = { turn, ending } };
+        var result = await proposals.ProposeAsync(change, caller.Actor, stop);
         return result.Refusal is null ? new SwitchStackResponse { Revision = result.Revision }
             : throw Refusals.Of(result.Refusal);
     }

@@ -224,13 +224,16 @@ public sealed class ContainerEngine : IDisposable
 
     /// <summary>Removes the cgroup, runtime state and writable layer of an ended container. Its record and log
     /// stay.</summary>
-    public async Task ReleaseAsync(Container container)
+    /// <param name="keepsFiles">True if the writable layer becomes a <see cref="KeptLayer"/>.</param>
+    public async Task ReleaseAsync(Container container, bool keepsFiles = false)
     {
         await container.Ended;
         if (container.IsReleased)
             return;
         await _state.DeleteAsync(container.Record);
         Volumes.Leave(container.Id);
+        if (keepsFiles)
+            KeptLayer.PutAside(container);
         await Task.Run(() => Bundle.DeleteWritableLayer(container.Directory));
     }
 

@@ -151,6 +151,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.NoteImage => UpdateChanges.Note(draft, operation.NoteImage),
         Operation.KindOneofCase.UpdateImage => UpdateChanges.Update(draft, operation.UpdateImage),
         Operation.KindOneofCase.RenewVolumes => SupersededCopies.Renew(draft, operation.RenewVolumes),
+        Operation.KindOneofCase.SetEnding => Endings.Set(draft, operation.SetEnding),
         Operation.KindOneofCase.NoteMoveFailure => VolumeChanges.NoteFailure(draft, operation.NoteMoveFailure),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),

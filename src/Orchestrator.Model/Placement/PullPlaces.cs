@@ -52,7 +52,7 @@ internal sealed class PullPlaces(ClusterState state)
         var service = wanted.Service;
         var hasVolumes = _volumes.Concern(service, spec, wanted.Replica.Slot);
         var home = wanted.Replica.Preparation is { Done: true } known ? known.NodeId
-            : hasVolumes || PrefersHome(spec) ? old?.NodeId
+            : hasVolumes || PrefersHome(spec) || (old is not null && Endings.KeepsFiles(service, old)) ? old?.NodeId
             : null;
         return hasVolumes ? _volumes.Place(_scheduler, wanted, spec, home)
             : wanted.Only is { } only ? _scheduler.PlaceOn(service.Id, spec, only)

@@ -282,8 +282,9 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
                 AssignFound([wanted], spec, scheduler.PlaceOn(service.Id, spec, wanted.Only!));
             return;
         }
-        // The last node of a waking replica has its image.
-        if (PrefersHome(spec) || service.IsWaking())
+        // The last node of a waking replica has its image, and that of a restarted one has its files.
+        if (PrefersHome(spec) || service.IsWaking()
+            || alike.Exists(wanted => Endings.FindGiver(state, wanted.Replica) is not null))
         {
             foreach (var wanted in alike)
                 AssignFound([wanted], spec, scheduler.PlaceAtHome(service.Id, spec, Home(wanted)));

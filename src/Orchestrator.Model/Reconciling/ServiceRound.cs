@@ -106,10 +106,15 @@ internal sealed partial class ServiceRound(
         foreach (var replica in view.Up.FindAll(r => !IsOnlyAttemptOfNode(r)))
             view.Shut(replica);
         var isNeeded = HasDoneItsWork(view) || MayReturn(view) || service is { Removing: false, Rollout.Skipped: true }
-            || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));
+            || (view.Ended.LastOrDefault() is { } last && (IsOnlyAttemptOfNode(last) || HoldsFiles(last)));
         view.RemoveEnded(keep: isNeeded ? 1 : 0);
         return view.Going.Count;
     }
+
+    // A node keeps the files of a stopped replica only as long as its record exists.
+    private bool HoldsFiles(Replica replica) => service is { Stopped: true, Removing: false }
+        && Endings.KeepsFiles(service, replica) && replica.Desired == DesiredState.DesiredShutdown
+        && round.State.Nodes.ContainsKey(replica.NodeId);
 
     // A global job has no slot for a node that is down, but its only attempt there must neither stop nor be forgotten.
     private bool IsOnlyAttemptOfNode(Replica replica) => replica.OneAttempt && IsCurrent(replica)
@@ -414,7 +419,8 @@ internal sealed partial class ServiceRound(
     private bool IsFirstStart(SlotView view, Replica replica) =>
         (service.IsWaking() && StartCondition.FindFailingJob(round.State, service) is null)
         || SidecarLinks.AwaitsHealthyOwner(replica.Spec)
-        || !view.Ended.Concat(view.Up).Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
+        || !view.Ended.Where(r => !Endings.KeepsFiles(service, r)).Concat(view.Up)
+            .Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
 
     /// <summary>Begins to replace replicas that have an earlier spec, as far as the rollout allows it. The old replica
     /// stops before the new one starts (stop-first), or after it (start-first).</summary>
@@ -467,11 +473,11 @@ internal sealed partial class ServiceRound(
     }
 
     // The new replica cannot start before the old one stops (start-first) if both would write to the same files.
-    // Without a written order, a program that nobody can call does not run twice.
+    // Without a written order, a program that nobody can call does not run twice, nor one that hands its files on.
     private bool MayStartBeside(Replica old) =>
         service.PolicyOfRollout().Order == RolloutOrder.StartFirst && !service.Spec.IsFenced() && !old.Spec.HasLease
         && !SoleUse.IsNeededBy(service.Spec) && !SoleUse.IsNeededBy(old.Spec) && !ReturnsFromStopFirst
-        && (!OrderGivesWay || InnerPorts.MayBeCalled(old, service.Spec));
+        && (!OrderGivesWay || (InnerPorts.MayBeCalled(old, service.Spec) && !Endings.KeepsFiles(service, old)));
 
     private Replica? KeepBest(SlotView view, IEnumerable<Replica> alike)
     {

@@ -27,9 +27,17 @@ public sealed class ScopedApply(ClusterState state, StackSpec file, ApplyScope s
     public IReadOnlyList<string> Unstarted =>
         [.. Kept.Keys, .. scope.OnlyCreates ? Chosen.Select(service => service.Name) : []];
 
-    /// <summary>The operations that give the recreated services new anonymous volumes, if the scope asks for that.
-    /// </summary>
-    public IEnumerable<Operation> Renewals =>
+    /// <summary>The operations that follow the apply in its change.</summary>
+    public IEnumerable<Operation> Sequels => Running is [_, ..] names
+        ? Renewals.Concat(Endings.Order(state, file.Name, names, scope.Ending)) : Renewals;
+
+    private List<string> Running =>
+    [
+        .. Present.Services.Select(service => service.Name).Where(name => !Kept.ContainsKey(name)
+            && state.Services.GetValueOrDefault(ServiceIds.Of(file.Name, name)) is { Stopped: false }),
+    ];
+
+    private IEnumerable<Operation> Renewals =>
         from name in scope.RenewsVolumes ? scope.Recreated : []
         select new Operation { RenewVolumes = new RenewVolumes { ServiceId = ServiceIds.Of(file.Name, name) } };
 

@@ -41,7 +41,10 @@ internal static class ReleaseStory
             <= 2 => new ReturnStack(cluster.Rules, isAutomatic: true),
             3 => new ReturnStack(cluster.Rules, isAutomatic: false),
             4 when seen.Services.GetValueOrDefault($"{Stack}/web") is { } web =>
-                new Users.SteerRollout(web, cluster.Dice.Of(RolloutVerb.RolloutUndo, RolloutVerb.RolloutRestart)),
+                new Users.SteerRollout(web, cluster.Dice.Of(RolloutVerb.RolloutUndo, RolloutVerb.RolloutRestart))
+                {
+                    IsGapless = true,
+                },
             _ => new ApplyStack(releases.Next(stack.Spec)),
         };
     }

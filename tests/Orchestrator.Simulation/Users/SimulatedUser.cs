@@ -56,7 +56,8 @@ internal sealed class SimulatedUser(SimulatedCluster cluster)
             return;
         var change = new Change
         {
-            RequestId = request.Id, Operations = { request.Action.Preparations(server.State), operation },
+            RequestId = request.Id,
+            Operations = { request.Action.Preparations(server.State), operation, request.Action.Sequels(server.State) },
         };
         server.Stamp(change);
         server.Propose(work.Term, change, result =>

@@ -8,6 +8,9 @@ namespace Orchestrator.Simulation.Users;
 /// rollout is in progress.</summary>
 internal sealed class SteerRollout(Service service, RolloutVerb verb) : UserAction
 {
+    /// <summary>True for <c>orc restart</c>, which promises no gap. Compose's restart stops a replica first.</summary>
+    public bool IsGapless { get; init; }
+
     public static UserAction? Choose(SimulatedCluster cluster, ClusterState seen) =>
         cluster.Dice.Of(seen.Services.Values, s => !s.Removing) is { } service
             ? new SteerRollout(service, cluster.Dice.Of(Enum.GetValues<RolloutVerb>()))
@@ -38,6 +41,10 @@ internal sealed class SteerRollout(Service service, RolloutVerb verb) : UserActi
         var steer = new Model.SteerRollout { ServiceId = service.Id, Verb = verb, ConfirmsRollback = confirms };
         return new Operation { SteerRollout = steer };
     }
+
+    public override IEnumerable<Operation> Sequels(ClusterState state) => Endings.Order(
+        state, service.Stack, [service.Name],
+        verb == RolloutVerb.RolloutRestart && !IsGapless ? ChooseEnding(state) : null);
 
     // Other invariants check the result by the replicas that run at the end.
     public override bool IsDone(ClusterState state) => true;

@@ -20,6 +20,9 @@ internal sealed class SwitchStack(string stack, bool stops) : UserAction
     public override Operation ToOperation(ClusterState state) =>
         new Operation { SwitchStack = new Model.SwitchStack { Name = stack, Stopped = stops } };
 
+    public override IEnumerable<Operation> Sequels(ClusterState state) =>
+        Endings.Order(state, stack, [], stops ? ChooseEnding(state) : null);
+
     // A later apply starts the stack, too.
     public override bool IsDone(ClusterState state) => stops || !IsStopped(state, stack);
 

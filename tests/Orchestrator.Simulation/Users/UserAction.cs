@@ -21,9 +21,16 @@ internal abstract class UserAction
     /// <summary>Returns the operations that the API puts into the same change, before that one.</summary>
     public virtual IEnumerable<Operation> Preparations(ClusterState state) => [];
 
+    /// <summary>Returns the operations that the API puts into the same change, after that one.</summary>
+    public virtual IEnumerable<Operation> Sequels(ClusterState state) => [];
+
     /// <summary>Returns whether the effect of the other request may disappear after this one.</summary>
     public virtual bool Replaces(UserAction other) => other.Subject == Subject;
 
     /// <summary>Returns whether the state shows the effect of the request.</summary>
     public abstract bool IsDone(ClusterState state);
+
+    /// <summary>Half of the stops and restarts are those of Compose, which keep the files of the replicas.</summary>
+    protected static Ending? ChooseEnding(ClusterState state) =>
+        state.Revision % 2 == 0 ? new Ending { KeepsFiles = true } : null;
 }

@@ -30,7 +30,7 @@ public sealed class GatedOperationTests
         [
             Kind.RemoveStack, Kind.RemoveService, Kind.ReapService, Kind.SwitchStack, Kind.SetSleep,
             Kind.StartRun, Kind.StopRun, Kind.FinishRun, Kind.SkipRun, Kind.NoteImage, Kind.PutCertificate,
-            Kind.NotePulled,
+            Kind.NotePulled, Kind.SetEnding,
         ],
         ["VolumePlaces keeps a replica with its data"] =
         [
