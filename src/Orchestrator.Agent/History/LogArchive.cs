@@ -1,4 +1,6 @@
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Engine.Logs;
 using Orchestrator.Execution;
 using Orchestrator.Linux;
@@ -12,6 +14,7 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
 {
     // A log counts with at least this share of the size, which limits the number of directories.
     private const int LogsMost = 20_000, SmallBytes = 16 << 10;
+    private const long Million = 1_000_000;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(20), s_idle = TimeSpan.FromMinutes(10);
 
     // A search would miss a file that is replaced by its segments meanwhile.
@@ -45,6 +48,13 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
         }
     }
 
+    /// <summary>Reads the logs of one service, and returns the lines of each slot with the oldest first.</summary>
+    /// <param name="ended">Further logs, which are not in the archive yet.</param>
+    public IEnumerable<IEnumerable<LogLine>> Read(IEnumerable<ReplicaLog> ended, KeptLogsRequest request) =>
+        from slot in ended.Concat(List()).Where(log => (log.Stack, log.Service) == (request.Stack, request.Service))
+            .ExceptBy(request.KnownReplicas, log => log.ReplicaId).OrderBy(EndOf).GroupBy(log => log.Slot)
+        select request.Tail < 0 ? slot.SelectMany(log => Read(log, request.SinceMs)) : ReadLast(slot, request);
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         for (var waited = TimeSpan.Zero; ; waited += s_pause)
@@ -70,6 +80,28 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
     });
 
     public void Dispose() => _files.Dispose();
+
+    private List<LogLine> ReadLast(IEnumerable<ReplicaLog> oldestFirst, KeptLogsRequest request)
+    {
+        var last = new List<LogLine>();
+        foreach (var log in oldestFirst.Reverse().TakeWhile(_ => last.Count < request.Tail))
+            last.InsertRange(0, [.. Read(log, request.SinceMs).TakeLast(request.Tail - last.Count)]);
+        return last;
+    }
+
+    private IEnumerable<LogLine> Read(ReplicaLog log, long sinceMs)
+    {
+        var files = new List<(SafeFileHandle, bool)>();
+        _files.EnterReadLock();
+        Try(() => files.AddRange(log.ListParts().Where(part => part.LastNs >= sinceMs * Million).Reverse()
+            .Select(part => (part.Open(), part.IsSegment))));
+        _files.ExitReadLock();
+        return LogReader.ReadEnded(files, sinceMs * Million).Select(entry => new LogLine
+        {
+            ReplicaId = log.ReplicaId, ReplicaName = $"{log.Service}.{log.Slot}", TimeNs = entry.TimeNs,
+            Stderr = entry.Stderr, Text = UnsafeByteOperations.UnsafeWrap(entry.Text),
+        });
+    }
 
     private IEnumerable<ReplicaLog> List() => !Directory.Exists(directory) ? []
         : Directory.EnumerateDirectories(directory).Select(ReplicaLog.InArchive).OfType<ReplicaLog>();

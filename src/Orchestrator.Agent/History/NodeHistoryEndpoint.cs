@@ -58,6 +58,18 @@ internal sealed class NodeHistoryEndpoint(
         }
     }
 
+    public override async Task ReadKeptLogs(
+        KeptLogsRequest request, IServerStreamWriter<LogLine> responses, ServerCallContext context)
+    {
+        var stop = context.CancellationToken;
+        await responses.WriteAsync(new LogLine(), stop);
+        var ended = Containers.Where(each => each.Container.State == ContainerState.Ended)
+            .Select(each => ReplicaLog.Of(each.Replica, Path.GetDirectoryName(each.Container.LogPath)!));
+        var slots = archive.Read(ended, request).Select(lines => lines.ToAsyncEnumerable());
+        await foreach (var line in LogOrder.MergeAsync([.. slots], stop))
+            await responses.WriteAsync(line, stop);
+    }
+
     // The traffic in the network of the node or of another replica is not this replica's.
     private static Counters CountersOf(ContainerUsage used, Assignment replica)
     {

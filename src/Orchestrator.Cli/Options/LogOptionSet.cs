@@ -12,7 +12,7 @@ internal sealed class LogOptionSet
         Flag.Switch("--follow", "follow new lines, including those of new replicas", "-f");
     public Option<int> Tail { get; } = new("--tail", "-n")
     {
-        Description = "show only the last lines of each replica or container [all]",
+        Description = "show only the last lines of each replica, such as web.1, or of the container [all]",
         HelpName = "LINES",
         DefaultValueFactory = _ => -1,
         CustomParser = ParseTail,
@@ -57,14 +57,15 @@ internal sealed class LogOptionSet
         return -1;
     }
 
-    /// <summary>Reads a time, an age or Unix seconds, and returns Unix milliseconds.</summary>
+    /// <summary>Reads a time, an age or Unix seconds, and returns Unix milliseconds. A time without a zone is local.
+    /// </summary>
     public static long? ParseTime(string text)
     {
         if (Units.Duration.TryParse(text, out var ago))
             return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - ago;
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
             return seconds < long.MaxValue / 1000 ? (long)(seconds * 1000) : null;
-        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time))
             return time.ToUnixTimeMilliseconds();
         return null;
     }

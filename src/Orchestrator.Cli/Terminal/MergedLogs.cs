@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Terminal;
 
@@ -12,21 +13,11 @@ internal static class MergedLogs
     {
         lines.Align(requests.Select(request => request.Service));
         var calls = requests.Select(request => session.Api.Logs(request, cancellationToken: cancellation)).ToList();
-        var next = new PriorityQueue<IAsyncStreamReader<LogLine>, long>();
-        async Task AdvanceAsync(IAsyncStreamReader<LogLine> log)
-        {
-            if (await log.MoveNext(cancellation))
-                next.Enqueue(log, log.Current.TimeNs);
-        }
         try
         {
-            foreach (var call in calls)
-                await AdvanceAsync(call.ResponseStream);
-            while (next.TryDequeue(out var oldest, out _))
-            {
-                await lines.WriteAsync(oldest.Current, cancellation);
-                await AdvanceAsync(oldest);
-            }
+            var logs = calls.ConvertAll(call => call.ResponseStream.ReadAllAsync(cancellation));
+            await foreach (var line in LogOrder.MergeAsync(logs, cancellation))
+                await lines.WriteAsync(line, cancellation);
             return lines.AnySourceFailed ? ExitCode.Failed : ExitCode.Done;
         }
         finally

@@ -9,22 +9,6 @@ internal static class LogMerge
     private const int WindowLinesMax = 4096;
 
     /// <summary>
-    /// Merges logs that have an end into one that is ordered by time. Each source must be ordered already.
-    /// </summary>
-    public static async IAsyncEnumerable<LogLine> ByTimeAsync(
-        IReadOnlyList<ChannelReader<LogLine>> sources, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
-    {
-        var heads = new PriorityQueue<(LogLine Line, ChannelReader<LogLine> Source), (long, int)>();
-        for (var i = 0; i < sources.Count; i++)
-            await AdvanceAsync(heads, sources[i], i, cancellation);
-        while (heads.TryDequeue(out var head, out var key))
-        {
-            yield return head.Line;
-            await AdvanceAsync(heads, head.Source, key.Item2, cancellation);
-        }
-    }
-
-    /// <summary>
     /// Merges live logs from many sources. Lines that arrive within a short time are sorted by their time, so the order
     /// is nearly right without much delay.
     /// </summary>
@@ -40,12 +24,5 @@ internal static class LogMerge
             // The sort is stable, so that lines of one source with equal times keep their order.
             yield return [.. window.OrderBy(line => line.TimeNs)];
         }
-    }
-
-    private static async Task AdvanceAsync(
-        PriorityQueue<(LogLine, ChannelReader<LogLine>), (long, int)> heads, ChannelReader<LogLine> source, int index, CancellationToken cancellation)
-    {
-        if (await source.WaitToReadAsync(cancellation) && source.TryRead(out var line))
-            heads.Enqueue((line, source), (line.TimeNs, index));
     }
 }

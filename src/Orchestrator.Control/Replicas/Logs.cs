@@ -2,31 +2,45 @@ using System.Threading.Channels;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Replicas;
 
 /// <summary>Reads the logs of all replicas of a service, also of ended ones whose logs an agent still has.</summary>
 internal sealed class Logs(ReplicatedStore store, Leader leader)
 {
+    // A longer tail is not cut to its length, because the leader would have to hold it.
+    private const int MaxHeldLines = 10_000;
+
+    private delegate Task Reading(Func<LogLine, CancellationToken, ValueTask> write, CancellationToken stop);
+
     public async Task StreamAsync(
         LogsRequest request, IServerStreamWriter<LogLine> responses, ServerCallContext context)
     {
         var (caller, cancellation) = (Caller.Of(context), context.CancellationToken);
         var work = await leader.CurrentAsync(cancellation);
         var state = await store.ReadAsync(caller, cancellation);
-        var replicas = Replicas(state, request.Service);
+        var (replicas, service) = (Replicas(state, request.Service), Lookup.TryService(state, request.Service));
         // A short name could mean a service of another stack when new replicas are looked up.
-        request.Service = Lookup.TryService(state, request.Service)?.Id ?? replicas[0].Id;
+        request.Service = service?.Id ?? replicas[0].Id;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        var (present, kept) = (ReadingsOf(work, request, replicas), ReadingsOfRemoved(state, service, request));
         if (request.Follow)
             await context.SayBegunAsync();
         try
         {
-            await (request.Follow ? FollowAsync(work, request, replicas, responses, stop.Token) : DumpAsync(work, request, replicas, responses, stop.Token));
+            var past = request.Follow ? Merge(request is { Tail: < 0, Resumes: null } ? kept : [], stop.Token)
+                : request.Tail is < 0 or > MaxHeldLines ? Merge([.. kept, .. present], stop.Token)
+                : (await ReadLastAsync(present, kept, request.Tail, stop.Token)).ToAsyncEnumerable();
+            await foreach (var line in past)
+                await responses.WriteAsync(line, stop.Token);
+            if (request.Follow)
+                await FollowAsync(work, request, replicas, responses, stop.Token);
         }
         finally
         {
@@ -34,20 +48,53 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         }
     }
 
-    private static async Task DumpAsync(
-        LeaderWork work, LogsRequest request, IEnumerable<Replica> replicas, IServerStreamWriter<LogLine> responses, CancellationToken cancellation)
+    private static List<Reading> ReadingsOf(LeaderWork work, LogsRequest request, List<Replica> replicas) =>
+        replicas.ConvertAll<Reading>(
+            replica => (write, stop) => new ReplicaLog(work, replica, request, write).ReadAsync(stop));
+
+    private List<Reading> ReadingsOfRemoved(ClusterState state, Service? service, LogsRequest request)
     {
-        var sources = replicas.Select(replica =>
-        {
-            var lines = Channel.CreateBounded<LogLine>(256);
-            var reading = new ReplicaLog(work, replica, request, lines.Writer.WriteAsync).ReadAsync(cancellation);
-            reading.Detach();
-            _ = reading.ContinueWith(
-                _ => lines.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            return lines.Reader;
-        });
-        await foreach (var line in LogMerge.ByTimeAsync([.. sources], cancellation))
-            await responses.WriteAsync(line, cancellation);
+        if (service is not { Run: null } || service.Spec.IsScheduled() || request.Tail == 0)
+            return [];
+        var kept = new KeptLogs(new NodeRelay(store, leader), state, service, request);
+        return [.. kept.Nodes.Select<Node, Reading>(node => (write, stop) => kept.ReadAsync(node, write, stop))];
+    }
+
+    // As for a container that has restarted, the last lines of a slot may come from several starts.
+    private static async Task<List<LogLine>> ReadLastAsync(
+        List<Reading> present, List<Reading> kept, int tail, CancellationToken stop)
+    {
+        var lines = await CutAsync(Merge(present, stop), tail, stop);
+        if (lines.Count > 0 && lines.CountBy(line => line.ReplicaName).All(slot => slot.Value >= tail))
+            return lines;
+        var older = await CutAsync(Merge(kept, stop), tail, stop);
+        return await CutAsync(older.Concat(lines).OrderBy(line => line.TimeNs).ToAsyncEnumerable(), tail, stop);
+    }
+
+    private static async Task<List<LogLine>> CutAsync(IAsyncEnumerable<LogLine> lines, int tail, CancellationToken stop)
+    {
+        var (slots, errors) = (new Dictionary<string, Queue<LogLine>>(), new List<LogLine>());
+        await foreach (var line in lines.WithCancellation(stop))
+            if (line.Error.Length > 0)
+                errors.Add(line);
+            else if (!slots.TryGetValue(line.ReplicaName, out var last))
+                slots[line.ReplicaName] = new Queue<LogLine>([line]);
+            else if (last.Count < tail || last.TryDequeue(out _))
+                last.Enqueue(line);
+        return [.. errors, .. slots.Values.SelectMany(last => last).OrderBy(line => line.TimeNs)];
+    }
+
+    private static IAsyncEnumerable<LogLine> Merge(List<Reading> readings, CancellationToken stop) =>
+        LogOrder.MergeAsync(readings.ConvertAll(read => Begin(read, stop)), stop);
+
+    private static IAsyncEnumerable<LogLine> Begin(Reading read, CancellationToken stop)
+    {
+        var lines = Channel.CreateBounded<LogLine>(256);
+        var reading = read(lines.Writer.WriteAsync, stop);
+        reading.Detach();
+        _ = reading.ContinueWith(
+            _ => lines.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        return lines.Reader.ReadAllAsync(stop);
     }
 
     private async Task FollowAsync(
@@ -80,7 +127,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
             // The user's limit of lines (--tail) is only for lines that were written before the call. Replicas that
             // start later have none of those, so all of their lines are shown.
             request = new LogsRequest(request) { Tail = -1 };
-            found = [.. Lookup.ReplicasOf(state, service).Where(r => r.State() >= ReplicaState.Starting && r.IsPlaced())];
+            found = [.. OnPresentNodes(state, service).Where(r => r.State() >= ReplicaState.Starting)];
         }
         await Task.WhenAll(pumps);
         lines.Complete();
@@ -88,8 +135,12 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
 
     private static List<Replica> Replicas(ClusterState state, string name) =>
         Lookup.TryService(state, name) is { } service
-            ? [.. Lookup.ReplicasOf(state, service).Where(r => r.IsPlaced() && (r.State() >= ReplicaState.Starting || r.IsLive()))]
+            ? [.. OnPresentNodes(state, service).Where(r => r.State() >= ReplicaState.Starting || r.IsLive())]
             : [Placed(Lookup.Replica(state, name, Lookup.HasLog))];
+
+    // A removed node has taken its logs along.
+    private static IEnumerable<Replica> OnPresentNodes(ClusterState state, Service service) =>
+        Lookup.ReplicasOf(state, service).Where(replica => state.Nodes.ContainsKey(replica.NodeId));
 
     private static Replica Placed(Replica replica) =>
         replica.IsPlaced() ? replica : throw Refusals.Precondition(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Logs;
@@ -7,12 +8,15 @@ namespace Orchestrator.Engine.Logs;
 /// has renamed or removed it.</summary>
 internal sealed class LogFile : IDisposable
 {
-    private readonly FileStream _file;
+    private readonly Stream _file;
+    private long _position, _length = long.MaxValue;
     private byte[] _buffer = new byte[16 * 1024];
     private int _start;
     private int _end;
 
-    private LogFile(FileStream file) => _file = file;
+    public LogFile(Stream file) => _file = file;
+
+    private SafeFileHandle Handle => ((FileStream)_file).SafeFileHandle;
 
     /// <summary>Returns null if the file does not exist.</summary>
     public static LogFile? Open(string path)
@@ -29,13 +33,13 @@ internal sealed class LogFile : IDisposable
 
     public static string NameOf(string path, int rotation) => rotation == 0 ? path : $"{path}.{rotation.ToString(CultureInfo.InvariantCulture)}";
 
-    public ulong Inode => FileSystem.Status(_file.SafeFileHandle).Inode;
+    public ulong Inode => FileSystem.Status(Handle).Inode;
 
     /// <summary>Returns how often this file was renamed by rotations. The result is 0 for the current log file, and
     /// null for a file that was removed.</summary>
     public int? Rotation(string path)
     {
-        var name = Path.GetFileName(new FileInfo($"/proc/self/fd/{_file.SafeFileHandle.DangerousGetHandle()}").LinkTarget ?? "");
+        var name = Path.GetFileName(new FileInfo($"/proc/self/fd/{Handle.DangerousGetHandle()}").LinkTarget ?? "");
         var current = Path.GetFileName(path);
         if (name == current)
             return 0;
@@ -74,10 +78,13 @@ internal sealed class LogFile : IDisposable
         while (TryReadLine(out var line))
             if (CriLine.TryParse(line, out var parsed) && !parsed.Partial)
                 count++;
-        _file.Position = 0;
+        _file.Position = _position = 0;
         _start = _end = 0;
         return count;
     }
+
+    /// <summary>Hides all that is written from now on.</summary>
+    public void Freeze() => _length = _file.Length;
 
     public void Dispose() => _file.Dispose();
 
@@ -90,8 +97,8 @@ internal sealed class LogFile : IDisposable
         }
         if (_end == _buffer.Length)
             Array.Resize(ref _buffer, _buffer.Length * 2);
-        var read = _file.Read(_buffer, _end, _buffer.Length - _end);
-        _end += read;
+        var read = _file.Read(_buffer, _end, (int)Math.Min(_buffer.Length - _end, _length - _position));
+        (_end, _position) = (_end + read, _position + read);
         return read > 0;
     }
 }

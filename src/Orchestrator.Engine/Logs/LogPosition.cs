@@ -2,7 +2,8 @@ namespace Orchestrator.Engine.Logs;
 
 /// <summary>The position of a reader in a rotated log. It first reads the given files, and then each new file that a
 /// rotation creates.</summary>
-internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposable
+/// <param name="path">Null if the reader ends with the given files.</param>
+internal sealed class LogPosition(string? path, Queue<LogFile> files) : IDisposable
 {
     private LogFile? _file;
     private bool _isOvertaken;
@@ -13,7 +14,7 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
         {
             // Check whether the file was rotated before its lines are read. A rotated file gets no more lines. So this
             // loop reads its last lines before the reader moves to the next file.
-            var rotation = _file?.Rotation(path);
+            var rotation = path is null ? null : _file?.Rotation(path);
             while (_file is not null && _file.TryReadLine(out var line))
                 if (lines.Add(line, out entry))
                 {
@@ -39,7 +40,7 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
     {
         if (_file is not null && files.Count == 0 && rotation == 0)
             return false;
-        var next = files.Count > 0 ? files.Dequeue() : OpenAfter(rotation);
+        var next = files.Count > 0 ? files.Dequeue() : path is null ? null : OpenAfter(path, rotation);
         if (next is null)
             return false;
         _file?.Dispose();
@@ -47,12 +48,12 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
         return true;
     }
 
-    private LogFile? OpenAfter(int? rotation)
+    private LogFile? OpenAfter(string path, int? rotation)
     {
         if (_file is null)
             return LogFile.Open(path);
         if (rotation is not { } known)
-            return Oldest();
+            return Oldest(path);
         // Open the next newer file that exists. After a rotation, the current file does not exist until the next line
         // is written.
         LogFile? next = null;
@@ -66,7 +67,7 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
         return null;
     }
 
-    private LogFile? Oldest()
+    private LogFile? Oldest(string path)
     {
         var rotation = 0;
         while (File.Exists(LogFile.NameOf(path, rotation + 1)))

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Units;
 
 namespace Orchestrator.Engine.Logs;
@@ -20,9 +21,9 @@ public static class LogReader
         string path, LogQuery query, Task writerDone, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var lines = new LogLines(query.SinceNs, LongestLine);
-        var files = OpenFrom(path, query.Tail, out var skip);
+        var files = OpenFrom(path, query, out var skip);
         lines.Skip(skip);
-        using var current = new LogPosition(path, files);
+        using var current = new LogPosition(query.Follow ? path : null, files);
         var wait = Waits.First;
         while (true)
         {
@@ -46,14 +47,34 @@ public static class LogReader
             yield return rest;
     }
 
+    /// <summary>Reads a log that gets no more lines, and closes its files.</summary>
+    /// <param name="files">The oldest comes first. Each one may be compressed.</param>
+    public static IEnumerable<LogEntry> ReadEnded(
+        IEnumerable<(SafeFileHandle Handle, bool IsCompressed)> files, long sinceNs)
+    {
+        var lines = new LogLines(sinceNs, LongestLine);
+        using var current = new LogPosition(null, new Queue<LogFile>(files.Select(Open)));
+        while (current.TryRead(lines, out var entry))
+            yield return entry;
+        foreach (var rest in lines.TakeRest())
+            yield return rest;
+    }
+
+    private static LogFile Open((SafeFileHandle Handle, bool IsCompressed) file)
+    {
+        var stream = new FileStream(file.Handle, FileAccess.Read, bufferSize: 0);
+        return new LogFile(file.IsCompressed ? new ZstdSharp.DecompressionStream(stream, leaveOpen: false) : stream);
+    }
+
     private static long NowNs => (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
 
     private static bool IsPast(LogQuery query, long timeNs) => query.UntilNs > 0 && timeNs > query.UntilNs;
 
-    /// <summary>Opens only those files that have the last <paramref name="tail"/> lines, and returns them with the
+    /// <summary>Opens only those files that have the last lines that the query asks for, and returns them with the
     /// oldest first. <paramref name="skip"/> is the number of complete lines to skip at their beginning.</summary>
-    private static Queue<LogFile> OpenFrom(string path, int tail, out int skip)
+    private static Queue<LogFile> OpenFrom(string path, LogQuery query, out int skip)
     {
+        var tail = query.Tail;
         var newestFirst = new List<LogFile>();
         var seen = new HashSet<ulong>();
         var counted = 0;
@@ -66,6 +87,9 @@ public static class LogReader
                 file.Dispose();
                 continue;
             }
+            // A reader without an end would chase a program that writes faster than it reads.
+            if (!query.Follow)
+                file.Freeze();
             newestFirst.Add(file);
             counted += tail < 0 ? 0 : file.CountLines();
         }

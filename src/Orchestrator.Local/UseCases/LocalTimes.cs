@@ -17,7 +17,7 @@ internal static class LocalTimes
         if (Duration.ParseExactMs(text) is { } agoMs)
             return clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)agoMs;
         return DateTimeOffset.TryParse(
-            text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
             ? time.ToUnixTimeMilliseconds()
             : throw LocalRefusal.Invalid(
                 $"time \"{text}\": expected a duration such as 24h, or a time such as 2026-01-31T12:00:00Z")

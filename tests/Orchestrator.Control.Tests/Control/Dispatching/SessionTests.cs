@@ -133,7 +133,7 @@ public sealed class SessionTests
         using var logs = api.Logs(new() { Service = "web", Tail = -1 }, cancellationToken: ServerGroup.Deadline);
         for (var i = 0; i < 2; i++)
         {
-            await agent.UntilAsync(m => m.OpenStream is not null);
+            await agent.UntilAsync(m => m.OpenStream?.Logs is not null);
             await SendLogsAsync(agent, agent.Last.OpenStream.StreamId, i + 1);
         }
         var lines = new List<string>();
@@ -156,7 +156,7 @@ public sealed class SessionTests
         await RunningAsync(api, 1);
 
         using var logs = api.Logs(new() { Service = "web", Tail = -1, Follow = true }, cancellationToken: ServerGroup.Deadline);
-        await agent.UntilAsync(m => m.OpenStream is not null);
+        await agent.UntilAsync(m => m.OpenStream?.Logs is not null);
         using (var broken = agent.Attach())
         {
             await broken.RequestStream.WriteAsync(new StreamChunk { Open = agent.Last.OpenStream.StreamId }, ServerGroup.Deadline);
@@ -164,7 +164,7 @@ public sealed class SessionTests
             Assert.True(await logs.ResponseStream.MoveNext(ServerGroup.Deadline));
         }
         var lines = new List<string> { logs.ResponseStream.Current.Text.ToStringUtf8() };
-        await agent.UntilAsync(m => m.OpenStream is not null);
+        await agent.UntilAsync(m => m.OpenStream?.Logs is not null);
         await SendLogsAsync(agent, agent.Last.OpenStream.StreamId, 7);
         while (lines.Count < 3 && await logs.ResponseStream.MoveNext(ServerGroup.Deadline))
             lines.Add(logs.ResponseStream.Current.Text.ToStringUtf8());
@@ -187,13 +187,13 @@ public sealed class SessionTests
 
         using var logs = api.Logs(
             new() { Service = "web", Tail = 3, Follow = true }, cancellationToken: ServerGroup.Deadline);
-        await agent.UntilAsync(m => m.OpenStream is not null);
+        await agent.UntilAsync(m => m.OpenStream?.Logs is not null);
         Assert.Equal(3, agent.Last.OpenStream.Logs.Tail);
         await api.ScaleServiceAsync(new() { Service = "web", Replicas = 2 }, cancellationToken: ServerGroup.Deadline);
         await agent.UntilAsync(_ => agent.Assigned.Count == 2);
         await agent.ReportAsync(ReplicaState.Running, agent.Assigned.Keys);
 
-        await agent.UntilAsync(m => m.OpenStream is not null);
+        await agent.UntilAsync(m => m.OpenStream?.Logs is not null);
         Assert.Equal(-1, agent.Last.OpenStream.Logs.Tail);
     }
 
@@ -211,10 +211,10 @@ public sealed class SessionTests
         await RunningAsync(api, 1);
 
         using var logs = api.Logs(new() { Service = "web", Tail = -1 }, cancellationToken: ServerGroup.Deadline);
-        await ended.UntilAsync(m => m.OpenStream is not null);
+        await ended.UntilAsync(m => m.OpenStream?.Logs is not null);
         ended.Dispose();
         using var next = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
-        await next.UntilAsync(m => m.OpenStream is not null);
+        await next.UntilAsync(m => m.OpenStream?.Logs is not null);
         await SendLogsAsync(next, next.Last.OpenStream.StreamId, 7);
 
         Assert.True(await logs.ResponseStream.MoveNext(ServerGroup.Deadline));

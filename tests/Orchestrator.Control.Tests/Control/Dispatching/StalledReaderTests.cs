@@ -43,7 +43,7 @@ public sealed class StalledReaderTests
     private static async Task<(IAsyncStreamReader<LogLine> Reader, IClientStreamWriter<StreamChunk> Writer)>
         OpenLogAsync(ApiClient api, FakeAgent agent)
     {
-        var logs = api.Logs(new LogsRequest { Service = "web", Tail = -1 }, cancellationToken: Stop);
+        var logs = api.Logs(new LogsRequest { Service = "web.1", Tail = -1 }, cancellationToken: Stop);
         await agent.UntilAsync(message => message.OpenStream is not null);
         var writer = agent.Attach().RequestStream;
         await writer.WriteAsync(new StreamChunk { Open = agent.Last.OpenStream.StreamId }, Stop);

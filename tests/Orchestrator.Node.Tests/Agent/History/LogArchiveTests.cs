@@ -56,6 +56,26 @@ public sealed class LogArchiveTests : IDisposable
         Assert.Empty(Files);
     }
 
+    [Theory, InlineData(-1, 9001), InlineData(2, 2)]
+    public void The_kept_lines_of_a_slot_span_its_starts_also_after_compression(int tail, int count)
+    {
+        using var archive = Open(1 << 30);
+        string[] lines = [.. Enumerable.Range(0, 9001).Select(number => $"line {number}")];
+        archive.Keep(Write("web", lines[..^1]));
+        archive.Keep(Write("db", ["other"]));
+        archive.Tidy(DateTime.UtcNow, CancellationToken.None);
+        var (last, known) = (Write("web", lines[^1..]), Write("web", ["known"]));
+        Directory.SetLastWriteTimeUtc(last.Directory, DateTime.UtcNow.AddSeconds(1));
+        var request = new Orchestrator.Model.KeptLogsRequest
+        {
+            Stack = "shop", Service = "web", Tail = tail, KnownReplicas = { known.ReplicaId },
+        };
+
+        var slot = Assert.Single(archive.Read([last, known], request));
+
+        Assert.Equal(lines.TakeLast(count), slot.Select(line => line.Text.ToStringUtf8()));
+    }
+
     [Fact]
     public void Damaged_files_hide_no_other_lines()
     {

@@ -32,6 +32,21 @@ public sealed class LogReaderTests : IDisposable
         Assert.Equal(["abc", "xyz", "open"], Texts(await ReadAsync(new LogQuery())));
     }
 
+    [Theory, InlineData(2), InlineData(-1)]
+    public async Task A_reader_that_does_not_follow_ends_where_the_log_ended_at_first(int tail)
+    {
+        Write(Log, "1 stdout F a", "2 stdout F b");
+        var read = new List<string>();
+
+        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(tail), Task.CompletedTask).Take(9))
+        {
+            read.Add(Text(entry));
+            Append("3 stdout F later");
+        }
+
+        Assert.Equal(["a", "b"], read);
+    }
+
     [Fact]
     public async Task What_no_keeper_wrote_is_passed_over()
     {
@@ -91,7 +106,7 @@ public sealed class LogReaderTests : IDisposable
     {
         Write(Log, "0 stdout F 0");
         var (stop, seen) = (TestContext.Current.CancellationToken, new List<LogEntry>());
-        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(), Task.CompletedTask, stop))
+        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(Follow: true), Task.CompletedTask, stop))
         {
             foreach (var number in Enumerable.Range(1, seen.Count == 0 ? rotations : 0))
             {

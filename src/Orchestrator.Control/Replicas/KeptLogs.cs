@@ -1,0 +1,53 @@
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Relaying;
+using Orchestrator.Execution;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Replicas;
+
+/// <summary>Reads the logs that the nodes keep of a service's removed replicas. The state does not tell where those
+/// ran, so each node is asked.</summary>
+internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service service, LogsRequest asked)
+{
+    private const string Method = $"/{MethodBinder.Package}.NodeHistory/ReadKeptLogs";
+
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
+
+    public IEnumerable<Node> Nodes => state.Nodes.Values.Where(node => node.Answers());
+
+    // A removed service of the same name may have belonged to somebody else.
+    private KeptLogsRequest Request => field ??= new KeptLogsRequest
+    {
+        Stack = service.Stack, Service = service.Name, Tail = asked.Tail,
+        SinceMs = Math.Max(asked.SinceMs, service.CreatedMs),
+        KnownReplicas = { state.ReplicasOf(service.Id).All.Select(replica => replica.Id) },
+    };
+
+    /// <summary>A node that does not answer is left out, because it most likely has nothing of this service.</summary>
+    public async Task ReadAsync(Node node, Func<LogLine, CancellationToken, ValueTask> write, CancellationToken stop)
+    {
+        using var limit = new TimeLimit(AnswerTimeout, stop);
+        var hasAnswered = false;
+        async Task TakeAsync(LogLine line, CancellationToken ended)
+        {
+            if (hasAnswered)
+                await write(line, ended);
+            else
+                limit.Restart(Timeout.InfiniteTimeSpan);
+            hasAnswered = true;
+        }
+        try
+        {
+            await relay.CallAsync<LogLine>(node, Method, NodeRelay.Only(Request), TakeAsync, limit.Token);
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException or IOException
+            && !stop.IsCancellationRequested)
+        {
+            var error = $"node {node.Hostname} has not sent all logs of earlier replicas";
+            if (hasAnswered && !limit.IsExpired)
+                await write(new LogLine { ReplicaName = service.Name, Error = error }, stop);
+        }
+    }
+}
