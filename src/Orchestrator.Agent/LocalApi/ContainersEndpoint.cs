@@ -33,8 +33,13 @@ internal sealed class ContainersEndpoint(MachineUseCases machine, ReplicaList re
     public override Task<LocalContainer> Restart(StopLocalRequest request, ServerCallContext context) =>
         machine.Lifecycle.RestartAsync(request.Name, Grace(request), request.Signal);
 
-    public override Task<LocalContainer> Kill(KillLocalRequest request, ServerCallContext context) =>
-        machine.Lifecycle.KillAsync(request.Name, request.Signal);
+    public override async Task<LocalContainer> Kill(KillLocalRequest request, ServerCallContext context)
+    {
+        if (!machine.Containers.IsReplica(request.Name))
+            return await machine.Lifecycle.KillAsync(request.Name, request.Signal);
+        machine.Containers.SignalReplica(request.Name, request.Signal);
+        return new LocalContainer { Id = request.Name };
+    }
 
     public override Task<LocalContainer> Pause(LocalName request, ServerCallContext context) =>
         machine.Lifecycle.PauseAsync(request.Name);

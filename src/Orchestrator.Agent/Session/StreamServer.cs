@@ -175,9 +175,15 @@ internal sealed class StreamServer(
         try
         {
             await Listeners.RunAsync(replicaId, stopping);
-            await using var session = FindContainer(replicaId) is not null
-                ? Machine.Commands.StartById(replicaId, ExecRelay.OptionsOf(start))
-                : throw new ContainerException($"replica {replicaId} has no container");
+            if (FindContainer(replicaId) is null)
+                throw new ContainerException($"replica {replicaId} has no container");
+            if (start.Detach)
+            {
+                Machine.Commands.StartDetached(replicaId, ExecRelay.OptionsOf(start));
+                await EndExecAsync(call, new ExecOutput { ExitCode = 0 });
+                return;
+            }
+            await using var session = Machine.Commands.StartById(replicaId, ExecRelay.OptionsOf(start));
             using var relay = new ExecRelay(session, o => call.RequestStream.WriteAsync(new StreamChunk { Output = o }, stopping), stopping);
             relay.Begin(start);
             var reading = ReadAsync(call.ResponseStream, c => relay.TakeAsync(c.Input), relay.Abandon);
@@ -186,8 +192,13 @@ internal sealed class StreamServer(
         }
         catch (ContainerException e)
         {
-            await call.RequestStream.WriteAsync(new StreamChunk { Output = new ExecOutput { Error = e.Message } }, stopping);
-            await EndAsync(call, ReadAsync(call.ResponseStream, _ => Task.CompletedTask, () => { }));
+            await EndExecAsync(call, new ExecOutput { Error = e.Message });
         }
+    }
+
+    private async Task EndExecAsync(AsyncDuplexStreamingCall<StreamChunk, StreamChunk> call, ExecOutput last)
+    {
+        await call.RequestStream.WriteAsync(new StreamChunk { Output = last }, stopping);
+        await EndAsync(call, ReadAsync(call.ResponseStream, _ => Task.CompletedTask, () => { }));
     }
 }

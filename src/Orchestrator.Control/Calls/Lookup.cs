@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
@@ -45,7 +46,8 @@ internal static class Lookup
 
     /// <summary>
     /// Finds a replica by its id, or by the beginning of an id that only one replica has. "service.slot" means the
-    /// newest replica of that slot. The name of a service or run works if it has one replica.
+    /// newest replica of that slot, as does the name of its container in Docker Compose. The name of a service or run
+    /// works if it has one replica.
     /// </summary>
     public static Replica Replica(ClusterState state, string name)
     {
@@ -55,7 +57,7 @@ internal static class Lookup
             return state.ReplicasOf(Service(state, name[..dot]).Id).Slot(slot).Newest
                 ?? throw Refusals.NotFound($"service '{name[..dot]}' has no replica with the number {slot}");
         // A name such as "db" can also be the beginning of the id of another service's replica.
-        if (OnlyReplicaOf(state, name) is { } named)
+        if ((OnlyReplicaOf(state, name) ?? FindContainer(state, name)) is { } named)
             return named;
         var found = state.Replicas.Values.Where(r => name.Length > 0 && r.Id.StartsWith(name, StringComparison.Ordinal)).Take(2).ToList();
         return found switch
@@ -97,6 +99,19 @@ internal static class Lookup
     public static bool IsRunning(Replica replica) => replica.State() == ReplicaState.Running;
 
     public static bool HasLog(Replica replica) => replica.IsPlaced() && replica.State() is >= ReplicaState.Starting and not ReplicaState.Rejected;
+
+    /// <summary>Finds the newest replica that Docker Compose would call so, such as "shop-web-1".</summary>
+    private static Replica? FindContainer(ClusterState state, string name)
+    {
+        var named = state.Replicas.Values.Where(replica => ComposeNames.Of(replica) == name).ToList();
+        if (named.Count == 0)
+            named.AddRange(state.Replicas.Values.Where(replica => ComposeNames.IsAlias(replica, name)
+                && !PreviewNames.IsPreview(replica.Stack) && state.Services[replica.ServiceId].Run is null));
+        // Runs may have had the same name one after the other.
+        var slots = named.DistinctBy(replica => (replica.Stack, replica.Service.Split('@')[0], replica.Slot)).ToList();
+        return slots.Count <= 1 ? named.MaxBy(replica => replica.CreatedRevision) : throw Refusals.Precondition(
+            $"several replicas have the name '{name}'; write one such as {slots[0].ServiceId}.{slots[0].Slot}");
+    }
 
     private static Replica? OnlyReplicaOf(ClusterState state, string name)
     {

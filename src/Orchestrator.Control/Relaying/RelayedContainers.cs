@@ -11,6 +11,7 @@ internal sealed class RelayedContainers(NodeRelay relay)
     public void Bind(MethodBinder api)
     {
         api.Unary<LocalName, TopResponse>("LocalContainers/Top", TopAsync);
+        api.Unary<KillLocalRequest, LocalContainer>("LocalContainers/Kill", KillAsync);
         api.Stream<StatsRequest, StatsResponse>("LocalContainers/Stats", StatsAsync);
         api.Stream<CopyOutRequest, CopyChunk>("LocalContainers/CopyOut", CopyOutAsync);
         api.Upload<CopyChunk, CopyInResponse>("LocalContainers/CopyIn", CopyInAsync);
@@ -21,6 +22,15 @@ internal sealed class RelayedContainers(NodeRelay relay)
     {
         (var node, request.Name) = await FindAsync(request.Name, context);
         return await relay.AskAsync<TopResponse>(node, NodeRelay.Only(request), context);
+    }
+
+    private async Task<LocalContainer> KillAsync(KillLocalRequest request, ServerCallContext context)
+    {
+        var state = await relay.ReadStateAsync(context);
+        var replica = RunningReplicas.FindOne(state, request.Name);
+        request.Name = replica.Id;
+        return await relay.AskAsync<LocalContainer>(
+            Lookup.Node(state, replica.NodeId), NodeRelay.Only(request), context);
     }
 
     private Task StatsAsync(

@@ -16,6 +16,8 @@ internal sealed class RelayedImages(NodeRelay relay, NodeLogins logins)
     public void Bind(MethodBinder api)
     {
         api.Unary<ImageName, LocalImage>("LocalImages/Inspect", InspectAsync);
+        api.Unary<ListImagesRequest, ListImagesResponse>("LocalImages/List", ListAsync);
+        api.Unary<DiskUsageRequest, DiskUsageResponse>("LocalImages/DiskUsage", MeasureAsync);
         api.Upload<CopyChunk, ListImagesResponse>("LocalImages/Load", LoadAsync);
         api.Unary<TagImageRequest, LocalImage>("LocalImages/Tag", TagAsync);
         api.Unary<PruneImagesRequest, PruneImagesResponse>("LocalImages/Prune", PruneAsync);
@@ -33,6 +35,19 @@ internal sealed class RelayedImages(NodeRelay relay, NodeLogins logins)
         request.Name = relay.Confine(context).CheckImage(request.Name);
         return await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
     }
+
+    // The configuration of an image may have passwords in its variables.
+    private async Task<ListImagesResponse> ListAsync(ListImagesRequest request, ServerCallContext context)
+    {
+        var answer = await relay.AskAsync<ListImagesResponse>(
+            await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
+        foreach (var image in answer.Images)
+            image.Config = ByteString.Empty;
+        return answer;
+    }
+
+    private async Task<DiskUsageResponse> MeasureAsync(DiskUsageRequest request, ServerCallContext context) =>
+        await relay.AskAsync<DiskUsageResponse>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
 
     private async Task<ListImagesResponse> LoadAsync(IAsyncStreamReader<CopyChunk> requests,
         ServerCallContext context) =>

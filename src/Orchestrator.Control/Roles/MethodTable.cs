@@ -104,6 +104,8 @@ internal static class MethodTable
                 : $"exec {Program(r.Start?.Command)} in {r.Start?.Replica}")
             with { RightFor = request => request is ExecInput { Start.Attach: true } ? Deploy : null },
         OnStack<LocalName>("LocalContainers/Top", Shell, (r, of) => of.Replica(r.Name)),
+        OnStack<KillLocalRequest>("LocalContainers/Kill", Operate, (r, of) => of.Replica(r.Name),
+            r => $"send signal {r.Signal} to {r.Name}"),
         OnStack<CopyOutRequest>("LocalContainers/CopyOut", Shell, (r, of) => of.Replica(r.Name),
             r => $"copy from {r.Name}:{r.Path}"),
         OnStack<CopyChunk>("LocalContainers/CopyIn", Shell, (r, of) => of.Replica(r.Start?.Name),
@@ -126,6 +128,7 @@ internal static class MethodTable
             r => $"save image {string.Join(", ", r.Names)}"),
         OnStack<ImageName>("LocalImages/ExportImage", Deploy, (r, of) => of.Images([r.Name]),
             r => $"export image {r.Name}"),
+        OnCluster("LocalImages/List", View), OnCluster("LocalImages/DiskUsage", View),
         // An archive can give an image any name, and thus replace that of any stack.
         First(OnCluster("LocalImages/Prune", Own, "prune the images of a node")),
         First(OnCluster("LocalImages/Load", Own, "load an image")),

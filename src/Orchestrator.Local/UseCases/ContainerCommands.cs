@@ -30,7 +30,7 @@ internal sealed class ContainerCommands(LocalTable table)
 
     /// <summary>Starts a command in the background and discards its output.</summary>
     public void StartDetached(string name, ExecOptions options) =>
-        DrainAsync(Start(name, options with { IsDetached = true })).Detach();
+        DrainAsync(StartById(name, options with { IsDetached = true })).Detach();
 
     private static async Task DrainAsync(ExecSession session)
     {

@@ -27,7 +27,7 @@ internal static class MethodCases
           Histories/ReadRollout 'service':'shop/web'
         viewer cluster
           Api/Examine; Api/ListRegistry; Api/ListReplacedFiles; Histories/ReadMetrics 'subject':'node:a'
-          Api/ForecastLoss
+          Api/ForecastLoss; LocalImages/List; LocalImages/DiskUsage
         operator any
           GitSources/PauseSource; GitSources/SyncSource
         operator shop
@@ -36,6 +36,7 @@ internal static class MethodCases
           Api/StartRun 'service':'shop/web'; Api/StopRun 'run':'shop/web@1'; Api/BackupVolume 'volume':'shop_data'
           Api/MoveVolume 'name':'shop_data','to':'none'; Api/VerifyVolumeBackup 'schedule':{'volume':'shop_data'}
           Api/StopStack 'name':'shop'; Api/StartStack 'name':'shop'; Api/WakeService 'service':'shop/web'
+          LocalContainers/Kill 'name':'shop/web.1','signal':'HUP'
         operator cluster
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
           LocalDryRuns/Remove 'pruneCache':{}; Api/MoveVolumesAway 'node':'none'; Api/ForecastDrain

@@ -33,7 +33,7 @@ public sealed class PermitPathTests
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
         Api/CheckCompose Api/ListBelongings Api/GetStackHome GitSources/CheckRun Api/PullImages
-        DryRuns/RemoveStack DryRuns/RemoveService
+        DryRuns/RemoveStack DryRuns/RemoveService LocalContainers/Kill
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
         LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage LocalImages/Join
         """;
