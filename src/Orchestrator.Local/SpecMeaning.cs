@@ -62,6 +62,7 @@ internal static class SpecMeaning
             AddGroups = spec.GroupAdd,
             ShmSizeBytes = spec.ShmSizeBytes,
             OomScoreAdj = spec.OomScoreAdj,
+            Umask = spec.HasUmask ? spec.Umask : null,
             Terminal = spec.Tty,
             Input = spec.StdinOpen ? ContainerInput.Open : ContainerInput.None,
             LogBytesMax = spec.Log?.MaxSizeBytes ?? 0,

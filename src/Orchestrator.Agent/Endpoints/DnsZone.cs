@@ -198,7 +198,8 @@ public sealed class DnsZone
         var all = new Dictionary<(string, string), Answer>();
         foreach (var network in endpoint?.Networks ?? [])
         {
-            var own = new[] { endpoint!.Name, $"{endpoint.Name}.{endpoint.Stack}" }.Concat(network.Aliases).Select(n => n.ToLowerInvariant()).ToList();
+            var own = new[] { endpoint!.Name, $"{endpoint.Name}.{endpoint.Stack}" }.Skip(network.HidesName ? 1 : 0)
+                .Concat(network.Aliases).Select(n => n.ToLowerInvariant()).ToList();
             Answer Of(IEnumerable<string> addresses, bool isVirtual = false) => new(endpoint.ServiceId, "", Parse(addresses), endpoint, network, isVirtual);
             var reached = network.Backends.Count > 0 ? network.Backends : network.Starting;
             var replicas = Of(reached.Select(b => b.Address)) with { IsOfService = true };

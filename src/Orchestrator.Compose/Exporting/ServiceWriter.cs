@@ -100,6 +100,7 @@ internal static class ServiceWriter
         { "ipv4_address", joined.Address },
         { "interface_name", joined.InterfaceName },
         { "gw_priority", joined.GatewayPriority },
+        { "use_service_name_alias", joined.HidesName ? False : null },
     };
 
     private static Section Dependency(Dependency dependency) => new Section
@@ -165,6 +166,7 @@ internal static class ServiceWriter
         { "ulimits", Map(container.Ulimits, limit => limit.Name, Ulimit) },
         { "shm_size", Size(container.ShmSizeBytes) },
         { "oom_score_adj", container.OomScoreAdj },
+        { "umask", If(container.HasUmask, "0" + Convert.ToString(container.Umask, 8).PadLeft(3, '0')) },
         { "memswap_limit", Size(limits.MemorySwapBytes) },
         { "cpuset", limits.CpusetCpus },
         { "cpu_shares", limits.CpuShares },

@@ -47,6 +47,8 @@ internal sealed class Keys<T>(string owner, IReadOnlyDictionary<string, string>?
         }
     }
 
+    public void ReadKey(Field field, T target) => _readers[field.Key](field, target);
+
     /// <summary>Reads a mapping, or else the value of its most important key.</summary>
     public T ReadShort(Field field, T target, string key)
     {

@@ -5,7 +5,6 @@ namespace Orchestrator.Compose.Fields;
 internal static class UnsupportedKeys
 {
     private const string MacAddress = "the node chooses the MAC address of each container; leave it out";
-    private const string Limits = "write deploy.resources.limits";
 
     public static Dictionary<string, string> Stack { get; } = new()
     {
@@ -30,8 +29,6 @@ internal static class UnsupportedKeys
     public static Dictionary<string, string> Service { get; } = new()
     {
         ["cgroup_parent"] = "the agent chooses the cgroup of its containers; leave it out",
-        ["cpu_count"] = Limits + ".cpus",
-        ["cpu_percent"] = Limits + ".cpus",
         ["credential_spec"] = "it is only for Windows; leave it out",
         ["mac_address"] = MacAddress,
         ["models"] = "run the model as a service",

@@ -153,7 +153,7 @@ public static class ComposeLoader
                 Builds = draft.Builds,
                 ProjectPaths = draft.BindSources.FindSent(draft.KeepsStored),
                 KeepsStored = draft.KeepsStored,
-                FromRegistry = draft.FromRegistry,
+                FromRegistry = draft.FromRegistry, OnlyScheduled = draft.OnlyScheduled,
                 Facts = new ProjectFacts
                 {
                     Unset = { report.Notes.Unset }, Origins = { report.Notes.Origins },

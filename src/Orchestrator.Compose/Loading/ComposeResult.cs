@@ -16,6 +16,9 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
     /// image with the same name on a node.</summary>
     public IReadOnlyList<string> FromRegistry { get; init; } = [];
 
+    /// <summary>The jobs that no user may start.</summary>
+    public IReadOnlyList<string> OnlyScheduled { get; init; } = [];
+
     /// <summary>True if the file has <c>x-orc-keep</c> at its top level, as an exported one has.</summary>
     public bool KeepsStored { get; init; }
 

@@ -87,6 +87,6 @@ internal sealed class ComposeTree(Func<string, Stream?> open, PathRules paths, R
         foreach (var root in roots ?? [])
             if (root is not YamlMapping)
                 report.Error(root.At, "", $"got {root.Kind}; expected a mapping with at least `services:`");
-        return (roots ?? []).OfType<YamlMapping>();
+        return (roots ?? []).OfType<YamlMapping>().Select(root => JobSection.JoinServices(root, report));
     }
 }

@@ -9,14 +9,16 @@ internal static class HookReader
 {
     private static readonly Keys<Hook> s_keys = KeysOf<Hook>("a hook", hook => hook);
 
-    public static Keys<T> KeysOf<T>(string owner, Func<T, Hook> hookOf) => new Keys<T>(owner)
-    {
-        { "command", (f, t) => CommandReader.Read(f, hookOf(t).Command) },
-        { "user", (f, t) => hookOf(t).User = f.Text("a user such as \"1000\" or \"root\"") ?? "" },
-        { "working_dir", (f, t) => hookOf(t).WorkingDir = ServiceReader.ReadAbsolutePath(f) },
-        { "privileged", (f, t) => hookOf(t).Privileged = f.Flag() ?? false },
-        { "environment", (f, t) => ReadEnvironment(f, hookOf(t)) },
-    };
+    public static Keys<T> KeysOf<T>(
+        string owner, Func<T, Hook> hookOf, IReadOnlyDictionary<string, string>? unsupported = null) =>
+        new Keys<T>(owner, unsupported)
+        {
+            { "command", (f, t) => CommandReader.Read(f, hookOf(t).Command) },
+            { "user", (f, t) => hookOf(t).User = f.Text("a user such as \"1000\" or \"root\"") ?? "" },
+            { "working_dir", (f, t) => hookOf(t).WorkingDir = ServiceReader.ReadAbsolutePath(f) },
+            { "privileged", (f, t) => hookOf(t).Privileged = f.Flag() ?? false },
+            { "environment", (f, t) => ReadEnvironment(f, hookOf(t)) },
+        };
 
     public static List<Field> ItemsOf(Field list)
     {

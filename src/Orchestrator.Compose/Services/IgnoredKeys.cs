@@ -13,6 +13,8 @@ internal static class IgnoredKeys
         ["develop"] = NoEffect("it is for building on one machine"),
         ["pull_refresh_after"] = NoEffect("the image is resolved to a digest whenever the file is applied"),
         ["mem_swappiness"] = NoEffect("cgroup version 2 has no such setting; memswap_limit allows swapping"),
+        ["cpu_count"] = NoEffect("Docker uses it only on Windows; write `cpus`"),
+        ["cpu_percent"] = NoEffect("Docker uses it only on Windows; write `cpus`"),
         ["cpu_rt_period"] = NoEffect("containers get no real-time share of the CPU"),
         ["cpu_rt_runtime"] = (f, _) => f.RefuseIf(
             f.Node is not YamlScalar { Value: "0" },

@@ -18,10 +18,13 @@ internal static class JobReader
     {
         { "schedule", ReadSchedule },
         { "time_zone", (f, c) => c.TimeZone = f.Text("a time zone such as Europe/Berlin") ?? "" },
-        { "overlap", (f, c) => c.Overlap = f.OneOf("forbid", "allow", "replace") switch { "allow" => Overlap.Allow, "replace" => Overlap.Replace, _ => Overlap.Forbid } },
+        { "overlap", (f, c) => c.Overlap = ReadOverlap(f) },
         { "missed", (f, c) => c.SkipMissed = f.OneOf("run", "skip") == "skip" },
         { "keep", (f, c) => c.Keep = f.Integer(1, 100) ?? 0 },
     };
+
+    private static Overlap ReadOverlap(Field field) =>
+        Enum.Parse<Overlap>(field.OneOf("forbid", "allow", "replace", "queue") ?? "forbid", ignoreCase: true);
 
     private static void ReadCron(Field field, ServiceDraft service)
     {
@@ -36,16 +39,16 @@ internal static class JobReader
         service.Afterwards(() => MakeJob(field, service));
     }
 
-    private static void ReadSchedule(Field field, CronSpec cron)
+    public static void ReadSchedule(Field field, CronSpec cron)
     {
         cron.Schedule = field.Text("a schedule such as \"30 2 * * *\" or @hourly") ?? "@hourly";
         if (CronSchedule.Parse(cron.Schedule) is (null, var error))
             field.Refuse(error);
     }
 
-    // Applies the rules for services with a schedule. Without a restart policy in the file, a failed run is not
-    // repeated before the next scheduled time.
-    private static void MakeJob(Field field, ServiceDraft service)
+    /// <summary>Applies the rules for services with a schedule. Without a restart policy in the file, a failed run is
+    /// not repeated before the next scheduled time.</summary>
+    public static void MakeJob(Field field, ServiceDraft service)
     {
         field.RefuseIf(service.Spec.Ports.Any(p => p.Published > 0),
             "a service with a schedule does not run all the time, so it cannot publish ports; leave out `ports` or "

@@ -15,6 +15,7 @@ internal static class NetworkAttachmentReader
         { "priority", (f, d) => d.Priority = f.Integer(int.MinValue) ?? 0 },
         { "gw_priority", (f, d) => d.Attachment.GatewayPriority = f.Integer(int.MinValue) ?? 0 },
         { "interface_name", (f, d) => d.Attachment.InterfaceName = ReadInterface(f) },
+        { "use_service_name_alias", (f, d) => d.Attachment.HidesName = f.Flag() == false },
         { "ipv4_address", (f, d) => d.Attachment.Address = ReadAddress(f) },
     };
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Templating;
@@ -63,6 +64,7 @@ internal static partial class ServiceReader
         { "sysctls", ReadSysctls },
         { "shm_size", (f, s) => s.Container.ShmSizeBytes = ValueReaders.Bytes(f) ?? 0 },
         { "oom_score_adj", (f, s) => s.Container.OomScoreAdj = f.Integer(-1000, 1000) ?? 0 },
+        { "umask", ReadUmask },
         { "tty", (f, s) => s.Container.Tty = f.Flag() ?? false },
         { "stdin_open", (f, s) => s.Container.StdinOpen = f.Flag() ?? false },
         { "extra_hosts", AddressReader.ReadHosts },
@@ -93,6 +95,7 @@ internal static partial class ServiceReader
         { "blkio_config", LimitReader.BlockIo },
         { "links", LinkReader.Read },
         { "isolation", ReadIsolation },
+        { JobSection.Triggers, TriggerReader.Read },
         IgnoredKeys.Keys,
         PlacementReader.OwnKeys,
         IdentityReader.OwnKeys,
@@ -123,6 +126,16 @@ internal static partial class ServiceReader
         if (draft.LimitField is { } limit)
             DeployReader.CheckReservations(limit, draft.Spec);
         return draft.Spec;
+    }
+
+    /// <summary>Reads one key of a service, for something else that has the same key.</summary>
+    public static void ReadKey(Field field, ServiceDraft draft) => s_keys.ReadKey(field, draft);
+
+    private static void ReadUmask(Field field, ServiceDraft service)
+    {
+        const int permissions = 0b111_111_111;
+        if (FileModeReader.Read(field, "an octal mask such as \"0027\"") is { } mask)
+            service.Container.Umask = (uint)(mask & permissions);
     }
 
     private static void ReadAnnotations(Field field, ServiceDraft service)

@@ -50,6 +50,9 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// <summary>The services with `pull_policy: always`.</summary>
     public List<string> FromRegistry { get; } = [];
 
+    /// <summary>The jobs with <c>manual: false</c>.</summary>
+    public List<string> OnlyScheduled { get; } = [];
+
     /// <summary>The names of the secrets that builds use.</summary>
     public HashSet<string> BuildSecrets { get; } = new(StringComparer.Ordinal);
 

@@ -13,6 +13,8 @@ internal static class StackReader
         { "name", (f, _) => f.Text() },
         { "version", (f, _) => f.Remark("is obsolete and has no effect; leave it out") },
         { "services", ReadServices },
+        // Only a section that is no mapping is left here by JobSection.
+        { "jobs", (f, _) => f.Expected("a mapping of jobs") },
         { "volumes", ReadVolumes },
         { "networks", ReadNetworks },
         { "secrets", (f, s) => SecretReader.Read(f, s, SecretKind.Secret) },

@@ -21,7 +21,7 @@ internal static class EndpointDifference
         {
             if (old.NetworkId != next.NetworkId || old.VirtualIp != next.VirtualIp || !old.Aliases.Equals(next.Aliases) || old.Outward != next.Outward
                 || !old.Slots.Equals(next.Slots) || !old.Callers.Equals(next.Callers)
-                || !old.Starting.Equals(next.Starting))
+                || !old.Starting.Equals(next.Starting) || old.HidesName != next.HidesName)
                 return null;
             if (!old.Backends.Equals(next.Backends))
                 changes.Add(Change(now.ServiceId, old, next));

@@ -83,6 +83,7 @@ internal sealed record BundleConfig(
         User = new UserConfig
         {
             Uid = User.Uid, Gid = User.Gid, AdditionalGids = [.. User.AdditionalGids.Prepend(User.Gid).Distinct()],
+            Umask = Options.Umask,
         },
         // A container whose user is not root starts without capabilities. They stay in the bounding set, which is the
         // maximum that a process can get. So programs with file capabilities still get them.

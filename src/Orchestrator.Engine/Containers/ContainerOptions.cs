@@ -94,6 +94,12 @@ public sealed record ContainerOptions
     public string Domainname { get; init; } = "";
     public int OomScoreAdj { get; init; }
 
+    /// <summary>Null means the runtime's usual one.</summary>
+    public uint? Umask { get; init; }
+
+    /// <summary>If true, mounts of the machine's time zone work as their authors mean them.</summary>
+    public bool SuppliesZone { get; init; }
+
     /// <summary>If true, the container uses the machine's network, hosts file and hostname, and
     /// <see cref="NetworkNamespace"/> is ignored.</summary>
     public bool HostNetwork { get; init; }

@@ -145,17 +145,19 @@ public static class EndpointView
     }
 
     // A service that leaves a network keeps its names there, as long as it has old replicas in it.
-    private static IEnumerable<string> AliasesOn(
+    private static List<NetworkAttachment> AttachmentsOn(
         string networkId, Service service, ServiceSpec spec, List<Replica> running) =>
         running.Select(service.SpecOf).Prepend(spec)
             .Select(each => each.Networks.Where(a => NetworkNames.IdOf(service.Stack, a) == networkId).ToList())
-            .FirstOrDefault(attachments => attachments.Count > 0)?.SelectMany(a => a.Aliases) ?? [];
+            .FirstOrDefault(attachments => attachments.Count > 0) ?? [];
 
     private static EndpointNetwork OnNetwork(
         ClusterState state, Service service, LeadingVersion leading, string networkId, List<Replica> running)
     {
         var network = new EndpointNetwork { NetworkId = networkId, VirtualIp = service.VirtualIps[networkId] };
-        network.Aliases.AddRange(AliasesOn(networkId, service, leading.Spec, running));
+        var attachments = AttachmentsOn(networkId, service, leading.Spec, running);
+        network.Aliases.AddRange(attachments.SelectMany(attachment => attachment.Aliases));
+        network.HidesName = attachments.Exists(attachment => attachment.HidesName);
         int WeightOf(Replica replica) => NodeWeight.Of(state.Nodes.GetValueOrDefault(replica.NodeId)) is > 1 and var weight ? weight : 0;
         var here = running.Where(r => r.Observed.Addresses.ContainsKey(networkId)).ToList();
         var serving = here.FindAll(r => r.IsServing() && !leading.Others.Contains(r.SpecRevision));

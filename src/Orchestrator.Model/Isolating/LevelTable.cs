@@ -102,7 +102,7 @@ public static class LevelTable
             "other values of these keys, and " + Quote(
                 "annotations cap_drop command dns dns_opt dns_search entrypoint environment extra_hosts "
                 + "healthcheck hostname image init labels logging oom_score_adj post_start pre_stop pull_policy "
-                + "read_only shm_size stdin_open stop_grace_period tmpfs tty volumes_from working_dir"),
+                + "read_only shm_size stdin_open stop_grace_period tmpfs tty umask volumes_from working_dir"),
             Works, Works, "", _ => []),
     ];
 

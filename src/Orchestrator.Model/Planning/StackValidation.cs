@@ -24,8 +24,8 @@ public static class StackValidation
             return errors;
         if (TemplateCheck.Errors(spec.Services).ToList() is { Count: > 0 } unknown)
             return unknown;
-        if (state.FormatLevel < FormatLevel.Eighth && spec.Services.Any(each => each.Container.Log?.Discards == true))
-            return [LevelErrors.TooEarly("the log driver none")];
+        if (state.FormatLevel < FormatLevel.Eighth && spec.Services.Select(FindNewKey).Max() is { } key)
+            return [LevelErrors.TooEarly(key)];
         if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
             return options;
         if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)
@@ -35,6 +35,14 @@ public static class StackValidation
         return impossible.Count > 0 || RefusalOf(put, state) is not { } refusal
             ? impossible : [refusal.Message];
     }
+
+    private static string? FindNewKey(ServiceSpec service) => service switch
+    {
+        { Container.Log.Discards: true } => "the log driver none",
+        { Container.HasUmask: true } => "umask",
+        { Job.Cron.Overlap: Overlap.Queue } => "a queue of runs",
+        _ => service.Networks.Any(network => network.HidesName) ? "use_service_name_alias" : null,
+    };
 
     // Applies the spec to a copy of the state, which is then discarded, to see whether it is refused.
     public static Refusal? RefusalOf(PutStack put, ClusterState state)

@@ -33,9 +33,10 @@ internal sealed class DueRuns(ClusterState state, long nowMs)
             return [Skip(job, string.Create(CultureInfo.InvariantCulture,
                 $"missed: the cluster had no leader for {(nowMs - job.Cron.NextMs) / 1000} s"))];
         var active = cron.Overlap == Overlap.Allow ? [] : job.Runs.Select(id => state.Services[id]).Where(IsActive).ToList();
-        if (cron.Overlap == Overlap.Forbid && active.Count > 0)
+        if ((cron.Overlap, active.Count) is (Overlap.Forbid, > 0) or (Overlap.Queue, > 1))
             return [Skip(job, $"skipped: {active[0].Name} was still running")];
         var start = new StartRun { ServiceId = job.Id, ScheduledMs = job.Cron.NextMs, SpecRevision = job.SpecRevision };
+        active.RemoveAll(_ => cron.Overlap == Overlap.Queue);
         return [.. active.Select(run => new Operation { StopRun = new() { RunId = run.Id } }), new() { StartRun = start }];
     }
 

@@ -20,7 +20,7 @@ internal sealed class RunRound(Round round, Service run)
             ShutAll();
         // With "overlap: replace", a run waits until the earlier run has ended. A run that has begun is not delayed
         // again, even if a lost node returns with a replica of the earlier run.
-        else if (_live.Count > 0 || !WaitsForAnother())
+        else if (_live.Count > 0 || !(WaitsForAnother() || IsQueued()))
             new ServiceRound(round, run, round.State.ReplicasOf(run.Id)).Run();
     }
 
@@ -57,6 +57,11 @@ internal sealed class RunRound(Round round, Service run)
     private bool WaitsForAnother() =>
         round.State.Services.GetValueOrDefault(run.Run.ServiceId) is { Spec.Job.Cron.Overlap: Overlap.Replace } job
         && job.Runs.Where(id => round.State.Services[id].Run.State == RunState.RunStopping).SelectMany(id => round.State.ReplicasOf(id).All).Any(r => GoesOn(round.State, r));
+
+    private bool IsQueued() =>
+        round.State.Services.GetValueOrDefault(run.Run.ServiceId) is { Spec.Job.Cron.Overlap: Overlap.Queue } job
+        && job.Runs.TakeWhile(id => id != run.Id).Select(id => round.State.Services[id])
+            .Any(earlier => !earlier.Removing && !earlier.IsEndedRun() && Outcome(round.State, earlier) is null);
 
     private static bool GoesOn(ClusterState state, Replica replica) =>
         replica.IsLive() && replica.IsPlaced() && !NodeRules.IsLost(replica, state.Nodes.GetValueOrDefault(replica.NodeId));

@@ -113,7 +113,8 @@ internal static class Runs
     // The leader decides this for scheduled runs. Two users can start runs at once, so only the log can order them.
     private static Refusal? MakeWay(Draft draft, Service job)
     {
-        if (draft.Level < FormatLevel.Eighth || job.Spec.Job?.Cron is not { Overlap: not Overlap.Allow } cron)
+        if (draft.Level < FormatLevel.Eighth
+            || job.Spec.Job?.Cron is not { Overlap: Overlap.Forbid or Overlap.Replace } cron)
             return null;
         var active = job.Runs.Where(id => draft.Service(id) is { Removing: false } run && !run.IsEndedRun()).ToList();
         if (cron.Overlap == Overlap.Forbid && active is [var first, ..])

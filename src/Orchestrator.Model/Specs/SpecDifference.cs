@@ -75,7 +75,7 @@ internal static class SpecDifference
         foreach (var network in part.Networks)
         {
             network.Aliases.Clear();
-            network.Address = "";
+            (network.Address, network.HidesName) = ("", false);
         }
         return part;
     }

@@ -91,6 +91,7 @@ internal static class ServiceFields
         fields["tty"] = container.Tty ? "true" : "";
         fields["stdin_open"] = container.StdinOpen ? "true" : "";
         fields["domainname"] = container.Domainname;
+        fields["umask"] = container.HasUmask ? Convert.ToString(container.Umask, 8).PadLeft(4, '0') : "";
         fields["oom_score_adj"] = container.OomScoreAdj == 0 ? "" : Text($"{container.OomScoreAdj}");
         fields["pid"] = container.PidMode;
         fields["ipc"] = container.IpcMode;
@@ -125,6 +126,8 @@ internal static class ServiceFields
             more.Add($"address {attachment.Address}");
         if (attachment.InterfaceName.Length > 0)
             more.Add($"interface {attachment.InterfaceName}");
+        if (attachment.HidesName)
+            more.Add("without the service's name");
         if (attachment.GatewayPriority != 0)
             more.Add(Text($"gw_priority {attachment.GatewayPriority}"));
         return more.Count == 0 ? attachment.Network : $"{attachment.Network} ({string.Join(", ", more)})";

@@ -29,6 +29,8 @@ internal sealed class JobRuns(SimulatedCluster cluster) : Invariant(cluster)
         foreach (var start in entry.Change.Operations.Select(o => o.StartRun).OfType<StartRun>())
             foreach (var run in entry.State.Services.Values.Where(s => s.Run is { } r && r.ServiceId == start.ServiceId && !before.Services.ContainsKey(s.Id)))
                 Check(entry.State, entry.State.Services[start.ServiceId], run);
+        foreach (var job in before.Services.Values.Where(s => s.Spec?.Job?.Cron?.Overlap == Overlap.Queue))
+            CheckQueue(before, entry.State, job);
     }
 
     public override IEnumerable<string> Unsettled()
@@ -45,8 +47,19 @@ internal sealed class JobRuns(SimulatedCluster cluster) : Invariant(cluster)
         if (!_begun.Add((job.Id, job.CreatedMs, run.Run.ScheduledMs)))
             throw Violation($"{run.Id} is the second run of {job.Id} for {run.Run.ScheduledMs}");
         var others = state.Services.Values.Where(s => s.Id != run.Id && s.Run?.ServiceId == job.Id && s is { Removing: false, Run.State: RunState.RunActive }).ToList();
-        if (job.Spec.Job.Cron.Overlap != Overlap.Allow && others.Count > 0)
+        // One run of a queue may wait.
+        var overlap = job.Spec.Job.Cron.Overlap;
+        if (overlap != Overlap.Allow && others.Count > (overlap == Overlap.Queue ? 1 : 0))
             throw Violation($"{run.Id} begins while {others[0].Id} goes on");
+    }
+
+    private void CheckQueue(ClusterState before, ClusterState after, Service job)
+    {
+        var active = job.Runs.Where(id => after.Services.GetValueOrDefault(id)
+            is { Removing: false, Run.State: RunState.RunActive }).ToList();
+        if (active is [var first, var next] && !before.ReplicasOf(next).All.Any() && after.ReplicasOf(next).All.Any()
+            && after.ReplicasOf(first).All.Any(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning))
+            throw Violation($"{next} leaves the queue while {first} goes on");
     }
 
     private static long IntervalS(Service job) => long.Parse(job.Spec.Job.Cron.Schedule.Split(' ')[1].TrimEnd('s'), System.Globalization.CultureInfo.InvariantCulture);

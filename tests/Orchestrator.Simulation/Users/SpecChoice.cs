@@ -95,8 +95,17 @@ internal static class SpecChoice
         spec.Job = new()
         {
             Parallelism = dice.Of(0, 1, 2),
-            Cron = new() { Schedule = $"@every {dice.Of(2, 5, 20)}s", Overlap = dice.Of(Enum.GetValues<Overlap>()), SkipMissed = dice.Chance(30), Keep = dice.Of(0, 1) },
+            Cron = new()
+            {
+                Schedule = $"@every {dice.Of(2, 5, 20)}s",
+                Overlap = dice.Of(Overlap.Forbid, Overlap.Allow, Overlap.Replace),
+                SkipMissed = dice.Chance(30),
+                Keep = dice.Of(0, 1),
+            },
         };
+        // A fourth choice above would change the story of each known seed.
+        if (spec.Job.Cron is { Overlap: Overlap.Forbid, SkipMissed: true })
+            spec.Job.Cron.Overlap = Overlap.Queue;
     }
 
     private static ServiceSpec Service(Dice dice, string stack, string name, List<string> before)

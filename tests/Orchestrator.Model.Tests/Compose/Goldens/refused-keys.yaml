@@ -2,8 +2,6 @@ services:
   a:
     image: x
     cgroup_parent: m-executor-abcd
-    cpu_count: 2
-    cpu_percent: 50
     credential_spec: { file: my.json }
     gpus: all
     isolation: hyperv

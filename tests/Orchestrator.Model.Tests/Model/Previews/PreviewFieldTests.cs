@@ -65,7 +65,8 @@ public sealed class PreviewFieldTests
         renamed VolumeSpec: labels
         kept PortSpec: target protocol_value host_ip name allow
         limited PortSpec: published_tcp_udp published_sctp published_last mode
-        kept NetworkAttachment: network gateway_priority interface_name
+        kept NetworkAttachment: network gateway_priority interface_name hides_name
+        kept ContainerSpec: umask
         rewritten NetworkAttachment: aliases
         replaced NetworkAttachment: network_id address
         kept NetworkSpec: name internal encrypted ipv6
@@ -165,6 +166,7 @@ public sealed class PreviewFieldTests
         FieldType.String => Host,
         FieldType.Bool => true,
         FieldType.Int64 => 7L,
+        FieldType.UInt32 => 7U,
         _ => 7,
     };
 

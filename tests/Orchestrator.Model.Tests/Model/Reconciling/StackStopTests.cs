@@ -68,6 +68,19 @@ public sealed class StackStopTests
     }
 
     [Fact]
+    public void One_run_of_a_queue_waits_for_the_active_one()
+    {
+        _cluster.Apply(Job("mail", "app", new CronSpec { Schedule = "@every 10s", Overlap = Overlap.Queue }));
+        Pass(45_000);
+        Assert.Equal((1, 2), (_cluster.Containers(), _cluster.State.Services["shop/mail"].LastRun));
+
+        _cluster.End(_cluster.Live("mail@1").Single(), 0);
+        Pass(1000);
+
+        Assert.Single(_cluster.Live("mail@2"));
+    }
+
+    [Fact]
     public void A_version_does_not_become_good_while_it_is_stopped()
     {
         _cluster.Apply(Specs.Service("web", 2));

@@ -74,6 +74,7 @@ public sealed class StackPlanTests
                 StopSignal = "SIGINT", StopGracePeriodMs = 5, Labels = { ["K"] = "V" }, CapAdd = { "ALL" }, CapDrop = { "ALL" }, ReadOnly = true, Init = true,
                 Privileged = true, Ulimits = { new Ulimit { Name = "nofile" } }, Sysctls = { ["K"] = "V" }, Devices = { new Device { Source = "/dev/a" } },
                 GroupAdd = { "g" }, ShmSizeBytes = 1, ExtraHosts = { "a:1" }, Dns = { "d" }, DnsSearch = { "s" }, DnsOptions = { "o" },
+                Umask = 7,
                 SecurityOptions = { "no-new-privileges" }, Tty = true, StdinOpen = true, Domainname = "d", OomScoreAdj = 1, PidMode = "host", IpcMode = "host",
                 PullPolicy = "never", Log = new() { MaxFiles = 2 }, Annotations = { ["K"] = "V" }, CgroupMode = "host", UtsMode = "host", DeviceRules = { "a *:* r" },
                 Secrets = { new SecretMount { Source = "s", Target = "/s" } }, UnnamedVolumes = { "/v" }, Gpus = "all",

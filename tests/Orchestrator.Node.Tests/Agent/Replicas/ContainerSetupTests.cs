@@ -194,6 +194,7 @@ public sealed class ContainerSetupTests
                 FieldType.String => "x",
                 FieldType.Bool => true,
                 FieldType.Int32 => 10,
+                FieldType.UInt32 => 10U,
                 _ => (object)10L,
             });
     }
