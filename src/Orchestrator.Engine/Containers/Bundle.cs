@@ -14,6 +14,8 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
     public ContainerRecord Write(ContainerOptions options)
     {
         IsolationChecks.Check(options);
+        var zone = options.SuppliesZone ? new ZoneMounts(directory) : null;
+        options = zone is null ? options : options with { Mounts = [.. options.Mounts.Select(zone.Supply)] };
         var runsc = options.Isolation == IsolationLevel.Sandbox ? Gvisor.Require(engine.SearchPath) : null;
         var image = new LayerView(options.Image.LayerDirectories);
         var hostname = options.Hostname.Length > 0 ? options.Hostname : options.HostNetwork || options.HostUts ? Environment.MachineName : options.Id[..Math.Min(12, options.Id.Length)];
@@ -27,6 +29,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
         var users = Isolate(options, user, mounts);
         GiveSources(options, user);
         CreateWritableLayer(options.ImitatesDocker);
+        zone?.CoverLink(mounts, image);
         var group = engine.CgroupPathOf(options.Id, options.IsIdle);
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
         {
