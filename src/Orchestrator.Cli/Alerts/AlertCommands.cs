@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 
@@ -17,9 +18,11 @@ internal static class AlertCommands
     };
 
     private static Command List(Shell shell) =>
-        shell.On(new("ls", "List problems and silences"), async (session, _, stop) =>
+        shell.OnList(new("ls", "List problems and silences"), async (session, _, stop) =>
     {
         var book = await session.Alerting.ListAlertsAsync(new(), cancellationToken: stop);
+        if (session.Listing is { IsForScripts: true } or { Filters.Count: > 0 })
+            return session.Show(() => JsonOutput.Of(book), () => TableOf(book.Alerts));
         var alerts = book.Alerts.Select(alert => $"{Text.OneLine(AlertRules.Describe(alert.Finding))}\n"
             + $"  {(alert.Finding.Outage ? "outage" : "warning")} for {Text.Age(alert.SinceMs, session.Time)}"
             + $"{(alert.CausedBy.Length > 0 ? $", after the loss of {alert.CausedBy}" : "")}{StateOf(alert)}\n"
@@ -27,6 +30,14 @@ internal static class AlertCommands
         return session.Say(
             book, string.Join('\n', alerts.DefaultIfEmpty("no problems").Concat(book.Silences.Select(Describe))));
     });
+
+    private static Table TableOf(IEnumerable<Alert> alerts)
+    {
+        var table = new Table("PROBLEM", "LEVEL", "REMEDY");
+        foreach (var finding in alerts.Select(alert => alert.Finding))
+            table.Add(AlertRules.Describe(finding), finding.Outage ? "outage" : "warning", finding.Remedy);
+        return table;
+    }
 
     private static Command Silence(Shell shell)
     {

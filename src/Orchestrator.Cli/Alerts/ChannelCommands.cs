@@ -29,7 +29,7 @@ internal static class ChannelCommands
             "the test message was accepted"));
     }
 
-    private static Command List(Shell shell) => shell.On(new("ls", "List the channels"), async (session, _, stop) =>
+    private static Command List(Shell shell) => shell.OnList(new("ls", "List the channels"), async (session, _, stop) =>
     {
         var channels = (await session.Alerting.ListAlertsAsync(new(), cancellationToken: stop)).Channels;
         if (channels.Count == 0)

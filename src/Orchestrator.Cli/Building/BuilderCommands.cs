@@ -19,8 +19,8 @@ internal static class BuilderCommands
         var unused = Flag.Milliseconds("--unused", "only results that no build has used for this time");
         var keep = Flag.Size("--keep-storage", "keep so much of the cache", "--reserved-space", "--max-used-space");
         var filters = Flag.Many("--filter", "NAME=VALUE", "filter: until=DURATION, type=exec.cachemount");
-        var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
-        var node = Flag.Text("--node", "NODE", "prune the cache of this node instead");
+        var force = Flag.Switch("--force", "do not ask before all nodes are pruned", "-f");
+        var node = Flag.Text("--node", "NODE", "prune the cache of this node [this machine, or else all nodes]");
         var verbose = new Option<bool>("--verbose") { Hidden = true };
         var command = new Command("prune", "Remove results of earlier builds")
             { all, unused, keep, filters, force, node, verbose };
@@ -39,15 +39,25 @@ internal static class BuilderCommands
                 await new BuildPlace(name, "quiet").ChooseAsync(session, cancellation);
             return request;
         }
-        async Task DryRunAsync(DryRun dryRun, ParseResult parse) => await dryRun.AskAgentAsync(
-            new LocalRemovals { PruneCache = await PrepareAsync(dryRun.Session, parse, dryRun.Stop) },
-            parse.GetValue(node));
+        async Task DryRunAsync(DryRun dryRun, ParseResult parse)
+        {
+            var removals = new LocalRemovals { PruneCache = await PrepareAsync(dryRun.Session, parse, dryRun.Stop) };
+            await (parse.GetValue(node) is { } name ? dryRun.AskAgentAsync(removals, name)
+                : (await Machines.FindAsync(dryRun.Session, false, dryRun.Stop)).ListAsync(dryRun, removals));
+        }
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
             var request = await PrepareAsync(session, parse, cancellation);
-            var answer = await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation);
-            session.Out.WriteLine($"{answer.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
-            return ExitCode.Done;
+            var machines = parse.GetValue(node) is null ? await Machines.FindAsync(session, false, cancellation)
+                : new Machines(session, null, []);
+            await ConsentOptions.ConfirmPruneAsync(session, parse.GetValue(force) || !machines.IsCluster, cancellation);
+            foreach (var hostname in machines.Visit())
+            {
+                var answer = await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation);
+                session.Out.WriteLine($"{hostname}{(hostname is null ? "" : ": ")}{answer.Count} removed, "
+                    + $"{Amount.Bytes(answer.Bytes)} freed");
+            }
+            return machines.EndPrune();
         });
     }
 

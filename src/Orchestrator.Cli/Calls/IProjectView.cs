@@ -10,6 +10,8 @@ internal interface IProjectView
     /// <summary>Adds the project's stack to the name of one of its services, if another stack has it, too.</summary>
     Task<string> CompleteAsync(Session session, string name, CancellationToken stop);
 
+    bool HasService(Session session, string name);
+
     /// <summary>Starts a run of a service, with the edits and builds that its project has got since the last apply.
     /// </summary>
     Task<StartRunResponse> StartRunAsync(

@@ -33,6 +33,9 @@ internal sealed class Session(
 
     public bool Json => json;
 
+    /// <summary>Says how <see cref="Show"/> prints a table.</summary>
+    public Listing Listing { get; set; } = new Listing();
+
     /// <summary>If the command runs for a Git source, this loads its stack in place of the user's files. It gets the
     /// function for the cluster's Traefik setting.</summary>
     public Func<Func<string>, ComposeResult>? LoadSource { get; init; }
@@ -177,10 +180,21 @@ internal sealed class Session(
 
     public void Note(string text) => Error.WriteLine($"note: {Text.OneLine(text)}");
 
+    /// <summary>Returns the filters of the list, which the caller then applies by itself.</summary>
+    public IReadOnlyList<string> TakeFilters()
+    {
+        (var filters, Listing) = (Listing.Filters, Listing with { Filters = [] });
+        return filters;
+    }
+
     /// <summary>Prints the answer as JSON or as a table, as the user chose.</summary>
     public int Show(Func<System.Text.Json.Nodes.JsonNode> asJson, Func<Table> asTable)
     {
-        Out.Write(json ? JsonOutput.Text(asJson()) : asTable().Render(streams.Terminal ? streams.Width() : 0));
+        var isOwnJson = json && !Listing.IsForScripts;
+        if (isOwnJson && Listing.Filters.Count > 0)
+            throw new RefusedException("--filter does not work with -o json here; use --format json", ExitCode.Usage);
+        Out.Write(isOwnJson ? JsonOutput.Text(asJson())
+            : Listing.Render(asTable(), streams.Terminal ? streams.Width() : 0));
         return ExitCode.Done;
     }
 
@@ -209,8 +223,7 @@ internal sealed class Session(
                     ("to see the cluster", "orc status"), ("to stop a service", "orc scale SERVICE=0"),
                     ("to stop or start a stack", "orc stack stop STACK, orc stack start STACK"),
                     ("to run a command as a service does", "orc run --service STACK/SERVICE COMMAND"),
-                    ("to run another image once", "orc run --cluster IMAGE COMMAND"),
-                    ("to free disk space on all nodes", "orc system prune --cluster")),
+                    ("to run another image once", "orc run IMAGE COMMAND")),
                 ExitCode.Unreachable);
         _engineChannel ??= EngineChannel.Open(EngineChannel.Path(null));
         return _engineChannel.CreateCallInvoker();

@@ -22,7 +22,7 @@ internal static class ComposeGroup
             UpCommand.Create(shell), ComposeCommands.Config(shell), ComposeCommands.Schema(shell), Version(shell),
         };
         new ComposeOptions().AddTo(group);
-        IdleFlags.AddTo(group, "--ansi=", "--no-ansi", "--parallel=", "--compatibility", "--progress=");
+        HiddenFlags.Accept(group, "--ansi=", "--no-ansi", "--parallel=", "--compatibility", "--progress=");
         // Scripts call the command without a verb to find out whether it exists.
         group.SetAction(parse => new HelpAction().Invoke(parse));
         return group;
@@ -31,7 +31,7 @@ internal static class ComposeGroup
     private static Command Build(Shell shell)
     {
         var command = ComposeBuildCommand.Create(shell);
-        IdleFlags.AddTo(command, "--parallel", "--force-rm", "--compress", "--with-dependencies");
+        HiddenFlags.Accept(command, "--parallel", "--force-rm", "--compress", "--with-dependencies");
         return command;
     }
 

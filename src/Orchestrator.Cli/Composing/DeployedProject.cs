@@ -21,7 +21,6 @@ internal sealed record DeployedProject(
     public static async Task<DeployedProject> ReadAsync(
         Session session, ParseResult parse, ComposeOptions compose, IReadOnlyList<string> names, CancellationToken stop)
     {
-        IdleFlags.Note(session, parse);
         var named = compose.FindProject(session, parse) ?? throw new RefusedException(
             "this directory has no compose file; name one with -f, or the project with -p, before the verb");
         var project = await ReadAsync(session, named.Stack, stop);

@@ -26,7 +26,7 @@ internal sealed class DownCommand
         };
         down._compose.AddTo(command);
         down._consent.AddTo(command);
-        IdleFlags.AddTo(command, "--timeout -t=", "--rmi=");
+        HiddenFlags.Accept(command, "--timeout -t=", "--rmi=");
         return shell.OnDestructive(command, down.ListAsync, down.RunAsync);
     }
 

@@ -21,7 +21,7 @@ internal sealed class ImageOptions
         _pull.AcceptOnlyFromAmong("always", "missing", "never", "policy");
         foreach (var option in new Option[] { _build, _noBuild, _pull })
             command.Add(option);
-        IdleFlags.AddTo(command, "--quiet-pull", "--quiet-build");
+        HiddenFlags.Accept(command, "--quiet-pull", "--quiet-build");
     }
 
     /// <returns>The digests of the built images.</returns>

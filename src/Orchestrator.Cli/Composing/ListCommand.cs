@@ -27,7 +27,7 @@ internal static class ListCommand
         {
             services, all, quiet, onlyNames, format, status, filter,
         };
-        IdleFlags.AddTo(command, "--no-trunc");
+        HiddenFlags.Accept(command, "--no-trunc");
         return shell.On(command, async (session, parse, stop) =>
         {
             var names = parse.GetValue(services) ?? [];

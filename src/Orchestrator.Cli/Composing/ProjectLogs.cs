@@ -17,7 +17,7 @@ internal static class ProjectLogs
         var bare = Flag.Switch("--no-log-prefix", "do not show the name of the replica before each line");
         var command = new Command("logs", "Show the logs of this project, also of stopped services") { services, bare };
         options.AddTo(command);
-        IdleFlags.AddTo(command, "--no-color");
+        HiddenFlags.Accept(command, "--no-color");
         return shell.On(command, async (session, parse, stop) =>
         {
             var names = parse.GetValue(services) ?? [];

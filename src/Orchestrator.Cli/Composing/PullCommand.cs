@@ -24,10 +24,9 @@ internal static class PullCommand
             services, quiet, withNeeded, tolerant, unbuilt,
         };
         compose.AddTo(command);
-        IdleFlags.AddTo(command, "--parallel", "--no-parallel");
+        HiddenFlags.Accept(command, "--parallel", "--no-parallel");
         return shell.On(command, async (session, parse, stop) =>
         {
-            IdleFlags.Note(session, parse);
             var named = parse.GetValue(services) ?? [];
             var files = compose.Read(session, parse, services: named);
             ServiceChoice.Check(files, named);

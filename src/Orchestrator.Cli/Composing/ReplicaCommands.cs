@@ -19,7 +19,7 @@ internal static class ReplicaCommands
         var (options, index) = (new ExecOptionSet("SERVICE COMMAND"), Index());
         var command = new Command("exec", "Run a command in a service, with this standard input") { index };
         options.AddTo(command);
-        IdleFlags.Refuse(command, "a command gets the capabilities of its service; give it cap_add", "--privileged");
+        HiddenFlags.Refuse(command, "a command gets the capabilities of its service; give it cap_add", "--privileged");
         return shell.On(command, async (session, parse, stop) =>
         {
             var start = options.ReadAsCompose(parse, session.Streams);

@@ -31,8 +31,8 @@ internal sealed class RunCommand
         run._settings.AddTo(command);
         run._images.AddTo(command);
         run._consent.AddTo(command);
-        IdleFlags.AddTo(command, "--tty -t", "--name=", "--use-aliases", "--remove-orphans", "--quiet -q");
-        IdleFlags.Refuse(
+        HiddenFlags.Accept(command, "--tty -t", "--name=", "--use-aliases", "--remove-orphans", "--quiet -q");
+        HiddenFlags.Refuse(
             command, "a run publishes no ports; start it with -d, and use `orc port-forward`", "--publish -p=",
             "--service-ports -P");
         return shell.On(command, run.RunAsync);
@@ -40,7 +40,6 @@ internal sealed class RunCommand
 
     private async Task<int> RunAsync(Session session, ParseResult parse, CancellationToken stop)
     {
-        IdleFlags.Note(session, parse);
         var (name, progress) = (_settings.ServiceOf(parse), session.ForProgress());
         var files = _compose.Read(session, parse, services: [name]);
         ServiceChoice.Check(files, [name]);

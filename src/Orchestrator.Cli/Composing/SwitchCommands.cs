@@ -15,7 +15,7 @@ internal static class SwitchCommands
     {
         var services = ServiceChoice.Argument("only these services [all]");
         var command = new Command("stop", "Stop services, and wait for their end") { services };
-        IdleFlags.AddTo(command, "--timeout -t=");
+        HiddenFlags.Accept(command, "--timeout -t=");
         return shell.On(command, async (session, parse, stop) =>
         {
             var names = parse.GetValue(services) ?? [];
@@ -45,7 +45,7 @@ internal static class SwitchCommands
     {
         var services = ServiceChoice.Argument("only these services [all]");
         var command = new Command("restart", "Replace the replicas of services, or start them") { services };
-        IdleFlags.AddTo(command, "--timeout -t=", "--no-deps");
+        HiddenFlags.Accept(command, "--timeout -t=", "--no-deps");
         return shell.On(command, async (session, parse, stop) =>
         {
             var names = parse.GetValue(services) ?? [];

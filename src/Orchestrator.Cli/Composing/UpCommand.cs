@@ -40,10 +40,10 @@ internal sealed class UpCommand
         {
             up._detach, up._wait, up._limit, up._noStart, up._bare, up._times,
         };
-        IdleFlags.AddTo(command, "--timeout -t=", "--no-color", "--menu");
-        IdleFlags.Refuse(command,
+        HiddenFlags.Accept(command, "--timeout -t=", "--no-color", "--menu");
+        HiddenFlags.Refuse(command,
             "the nodes do not see this machine's files; repeat `up -d` after an edit", "--watch -w");
-        IdleFlags.Refuse(
+        HiddenFlags.Refuse(
             command, "a cluster restarts its services; `orc compose run --rm SERVICE` returns a program's exit code",
             "--exit-code-from=", "--abort-on-container-exit", "--abort-on-container-failure");
         return up.Complete(shell, command);
@@ -116,7 +116,6 @@ internal sealed class UpCommand
             throw new RefusedException($"{contrary.Name} and --no-recreate cannot be used together", ExitCode.Usage);
         if (parse.GetValue(_limit) is < 0 or > int.MaxValue)
             throw new RefusedException($"--wait-timeout: expected 0 to {int.MaxValue} seconds", ExitCode.Usage);
-        IdleFlags.Note(session, parse);
         var counts = Flag.Each(parse, _scale, ReadScale).ToList();
         var files = _compose.Read(session, parse, services: _services.Named(parse));
         ServiceChoice.Check(files, counts.Select(count => count.Service));

@@ -48,7 +48,7 @@ internal static class CheckpointCommands
         var container = ContainerCommands.Name();
         var command = new Command("ls", "List the checkpoints of a container") { container };
         command.Aliases.Add("list");
-        return shell.On(command, async (session, parse, cancellation) =>
+        return shell.OnList(command, async (session, parse, cancellation) =>
         {
             var request = new LocalName { Name = parse.GetRequiredValue(container) };
             var all = (await session.Checkpoints.ListAsync(request, cancellationToken: cancellation)).Checkpoints;

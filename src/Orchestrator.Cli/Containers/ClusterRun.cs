@@ -17,7 +17,7 @@ internal sealed class ClusterRun(IProjectView? project)
     private const int NameLengthMax = 40;
 
     private readonly Option<bool> _cluster =
-        Flag.Switch("--cluster", "run on a node of the cluster instead of this machine");
+        Flag.Switch("--cluster", "run on a node of the cluster, also if this machine has an agent");
     private readonly Option<string?> _service =
         Flag.Text(
             "--service", "STACK/SERVICE",
@@ -54,14 +54,18 @@ internal sealed class ClusterRun(IProjectView? project)
     {
         var service = parse.GetValue(_service);
         var local = options.Read(parse, service is null ? words : ["", .. words]);
-        Check(parse, options, local, isAttached: service is not null && !detached);
+        var isImplied = service is null && !parse.GetValue(_cluster);
+        if (isImplied)
+            CheckImplied(session, local);
+        Check(parse, options, local, isAttached: !detached);
         if (service is not null && !await HasNetworkAsync(session, service, local, cancellation))
             throw new RefusedException(
                 "--network and --network-alias: a run has the networks of its service; leave them out", ExitCode.Usage);
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
         try
         {
-            if (service is null || project is null)
+            var hasStreams = service is not null || isImplied || local.Container.StdinOpen || local.Container.Tty;
+            if (project is null || !hasStreams)
                 return await StartAsync(session, request, detached, cancellation);
             var container = request.Spec.Container;
             (container.Tty, request.Attached) = (container.Tty && session.Streams.IsPersonal, !detached);
@@ -112,6 +116,20 @@ internal sealed class ClusterRun(IProjectView? project)
         .. NetworkNames.IdsOf(service.Stack, service.Spec),
     ];
 
+    // The words do not tell that the run is on a node, so their writer may think of this machine or of the project.
+    private void CheckImplied(Session session, LocalSpec local)
+    {
+        if (project?.HasService(session, local.Container.Image) == true)
+            throw new RefusedException(
+                $"{local.Container.Image} is a service of this project; with --cluster, it means an image",
+                ExitCode.NotMade);
+        if (local.Container.Mounts.FirstOrDefault(mount => mount.Type == MountType.Bind) is { } bound)
+            throw new RefusedException(
+                $"{bound.Source}: this machine has no agent, and a node does not see its paths; redirect the input "
+                + "or the output of the run, or add --cluster if you mean a path of the node",
+                ExitCode.NotMade);
+    }
+
     // Refuses options of `orc run` that need this machine or its terminal, or that have no meaning for a run in the
     // cluster.
     private static void Check(ParseResult parse, SpecOptions options, LocalSpec local, bool isAttached)
@@ -119,7 +137,7 @@ internal sealed class ClusterRun(IProjectView? project)
         var refused = new (bool IsAsked, string Why)[]
         {
             (!isAttached && (parse.GetValue(options.Interactive) || parse.GetValue(options.Tty)),
-                "-i and -t: this run has no input; start it with -d and use orc exec -it"),
+                "-i and -t: a run with -d has no input; use orc exec -it"),
             (local.Ports.Count > 0 || parse.GetValue(options.PublishAll), "-p: a run publishes no ports; make it a service of a stack"),
             (local.Restart.Policy != LocalRestartPolicy.Never, "--restart: a run ends once; make it a service of a stack"),
             (local.VolumesFrom.Count > 0 || local.Network.StartsWith("container:", StringComparison.Ordinal),

@@ -26,10 +26,10 @@ internal static class ContainerCommands
 
     /// <summary>Returns the commands that are only for containers of this machine, such as `orc run`. Commands such as
     /// `orc logs` are missing here, because they also accept services of the cluster.</summary>
-    /// <param name="withReplicas">True if `top`, `stats` and `cp` also accept replicas of the cluster.</param>
+    /// <param name="withReplicas">True if `run`, `top`, `stats` and `cp` may also mean the cluster.</param>
     public static IEnumerable<Command> Verbs(Shell shell, bool withReplicas) =>
     [
-        RunCommands.Run(shell),
+        RunCommands.Run(shell, withReplicas),
         RunCommands.Create(shell),
         LifeCommands.Start(shell),
         LifeCommands.Attach(shell),

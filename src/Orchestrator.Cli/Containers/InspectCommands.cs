@@ -27,7 +27,7 @@ internal static class InspectCommands
     }
 
     public static Option<string?> FormatOption() => Flag.Text(
-        "--format", "TEMPLATE", "print only this, for example '{{.State.Status}}'; json and len also work", "-f");
+        "--format", "TEMPLATE", "print only this, for example '{{.State.Status}}'", "-f");
 
     public static Option<string?> TypeOption() =>
         Flag.Text("--type", "container|volume|image", "inspect only this kind");

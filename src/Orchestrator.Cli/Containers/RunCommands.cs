@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Containers;
 /// <summary>Implements `orc run` and `orc create` for containers on this machine.</summary>
 internal static class RunCommands
 {
-    public static Command Run(Shell shell)
+    public static Command Run(Shell shell, bool withReplicas)
     {
         var spec = new SpecOptions();
         var attach = new AttachOptions();
@@ -21,8 +21,8 @@ internal static class RunCommands
         var cluster = new ClusterRun(shell.Project);
         // A run of a service has the command of that service if it names none.
         words.Arity = ArgumentArity.ZeroOrMore;
-        var command = new Command("run", "Run a container on this machine, or with --cluster on any node, and attach "
-            + "to it; pulls the image if needed") { detach, streams, words };
+        var command = new Command("run", "Run a container on this machine, or else on any node, and attach to it; "
+            + "pulls the image if needed") { detach, streams, words };
         cluster.AddTo(command);
         spec.AddTo(command);
         attach.AddTo(command);
@@ -34,7 +34,7 @@ internal static class RunCommands
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var asked = parse.GetValue(detach);
-            if (cluster.IsAsked(parse))
+            if ((withReplicas && session.IsLaptop) || cluster.IsAsked(parse))
                 return await cluster.RunAsync(session, parse, spec, parse.GetValue(words) ?? [], asked, cancellation);
             if (!asked)
                 CheckTerminal(parse, spec);

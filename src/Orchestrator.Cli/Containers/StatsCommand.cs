@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
@@ -23,18 +24,20 @@ internal static class StatsCommand
         var command = new Command("stats", $"Show the resource usage of {subject} every second") { names, once, all };
         if (withReplicas)
             command.Add(cluster);
-        return shell.On(command, async (session, parse, cancellation) =>
+        return shell.OnList(command, async (session, parse, cancellation) =>
         {
             var request = new StatsRequest { Stream = !parse.GetValue(once), All = parse.GetValue(all) };
             request.Names.AddRange(parse.GetValue(names) ?? []);
             if (withReplicas)
                 await ChooseEngineAsync(session, parse.GetValue(cluster), request.Names.FirstOrDefault(), cancellation);
+            for (var i = 0; i < request.Names.Count && session.IsRelayed && shell.Project is { } project; i++)
+                request.Names[i] = await project.CompleteAsync(session, request.Names[i], cancellation);
             await FollowAsync(session, request, cancellation);
             return ExitCode.Done;
         });
     }
 
-    private static async Task FollowAsync(Session session, StatsRequest request, CancellationToken cancellation)
+    public static async Task FollowAsync(Session session, StatsRequest request, CancellationToken cancellation)
     {
         var (hasBegun, isInterrupted) = (false, false);
         while (true)
@@ -58,12 +61,12 @@ internal static class StatsCommand
             }
     }
 
-    private static void Show(Session session, StatsResponse picture, bool clears)
+    public static void Show(Session session, StatsResponse picture, bool clears)
     {
         if (clears && session.Streams.Terminal && !session.Json)
             session.Out.Write("\u001b[H\u001b[2J");
         session.Warn(picture.Warnings);
-        session.Show(() => JsonOutput.Of(picture), () => Table(picture));
+        session.Show(() => JsonOutput.Of(picture), () => Table(picture, session.Listing.IsWhole));
     }
 
     private static async Task ChooseEngineAsync(
@@ -75,15 +78,28 @@ internal static class StatsCommand
             await LocalStreams.ChooseEngineAsync(session, name, cancellation);
     }
 
-    private static Table Table(StatsResponse picture)
+    private static Table Table(StatsResponse picture, bool isWhole)
     {
         var table = new Table("CONTAINER ID", "NAME", "CPU %", "MEM USAGE / LIMIT", "NET I/O", "BLOCK I/O", "PIDS");
         foreach (var container in picture.Containers)
-            table.Add(
-                Text.ShortId(container.Id), container.Name, string.Create(CultureInfo.InvariantCulture, $"{container.CpuPercent:0.00}%"),
-                $"{Amount.Bytes(container.MemoryBytes)} / {Amount.Bytes(container.MemoryLimitBytes)}",
-                $"{Amount.Bytes(container.NetworkReceivedBytes)} / {Amount.Bytes(container.NetworkSentBytes)}",
-                $"{Amount.Bytes(container.ReadBytes)} / {Amount.Bytes(container.WrittenBytes)}", container.Pids.ToString(CultureInfo.InvariantCulture));
+        {
+            var fields = new JsonObject
+            {
+                ["ID"] = isWhole ? container.Id : Text.ShortId(container.Id), ["Name"] = container.Name,
+                ["CPUPerc"] = Percent(container.CpuPercent),
+                ["MemUsage"] = Pair(container.MemoryBytes, container.MemoryLimitBytes),
+                ["NetIO"] = Pair(container.NetworkReceivedBytes, container.NetworkSentBytes),
+                ["BlockIO"] = Pair(container.ReadBytes, container.WrittenBytes), ["PIDs"] = $"{container.Pids}",
+            };
+            table.Add([.. fields.Select(field => (string)field.Value!)]);
+            fields["MemPerc"] = Percent(100.0 * container.MemoryBytes / Math.Max(1, container.MemoryLimitBytes));
+            fields["Container"] = container.Name;
+            table.Describe(() => new RowFacts(fields));
+        }
         return table;
     }
+
+    private static string Percent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0.00}%");
+
+    private static string Pair(long first, long second) => $"{Amount.Bytes(first)} / {Amount.Bytes(second)}";
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Containers;
 using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Stacks;
 
 namespace Orchestrator.Cli.Daily;
@@ -18,14 +19,16 @@ internal static class ClusterEventsCommand
         };
         var (since, until, filters) = EventsCommand.CreateOptions();
         var all = Flag.Switch("--cluster", "show the events of the whole cluster");
+        var format = EventsCommand.FormatOption();
         var command = new Command("events", "Show applies, crashes, moves and alerts, and follow new ones")
         {
-            name, since, until, filters, all,
+            name, since, until, filters, all, format,
         };
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var (asked, isWhole) = (parse.GetValue(name), parse.GetValue(all));
             var (sinceMs, untilMs) = (parse.GetValue(since), parse.GetValue(until));
+            session.Listing = new Listing { Format = parse.GetValue(format) };
             var wanted = parse.GetValue(filters) ?? [];
             if (asked is null && !isWhole && !session.IsLaptop)
                 return await EventsCommand.ShowAsync(session, sinceMs, untilMs, wanted, cancellation);

@@ -72,6 +72,8 @@ internal sealed class EventFeed(Session session, NamedServices? named)
     private void Print(IEnumerable<ClusterEvent> events)
     {
         foreach (var happened in events)
-            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(happened)) : Describe(happened));
+            session.Out.Write(session.Listing.Format is { } format
+                ? Template.Render(format, JsonOutput.Of(happened)) + "\n"
+                : session.Json ? JsonOutput.Text(JsonOutput.Of(happened)) : Describe(happened));
     }
 }

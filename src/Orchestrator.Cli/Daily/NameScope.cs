@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Daily;
 /// means a local container, so that no command hits a service by accident.</summary>
 internal static class NameScope
 {
-    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
 
     public static bool MeansCluster(Session session, string name) =>
         session.IsLaptop || name.Length == 0 || name.Contains('/', StringComparison.Ordinal);

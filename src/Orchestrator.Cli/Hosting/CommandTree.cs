@@ -55,7 +55,7 @@ internal static class CommandTree
         if (Path(parse) is "orc run" or "orc create" or "orc start" or "orc stop" or "orc rm" or "orc pull"
             or "orc build"
             or "orc top")
-            shell.FindMeant = () => ComposeLines.FindMeant(shell, arguments);
+            shell.FindMeant = () => ComposeLines.FindMeant(shell, arguments) ?? OtherWords.FindMeant(arguments);
         return await parse.InvokeAsync(new InvocationConfiguration
         {
             Output = shell.Streams.Out,
@@ -103,6 +103,13 @@ internal static class CommandTree
         var exitCode = parse.Invoke(new InvocationConfiguration { Output = shell.Streams.Out });
         shell.Streams.Out.Write(HelpText.WriteExamples(Path(parse)["orc".Length..].Trim()));
         return exitCode;
+    }
+
+    private static Command CreateNode(Shell shell)
+    {
+        var group = NodeCommands.Create(shell);
+        group.Add(PsCommand.CreateFor(shell, "NODE"));
+        return group;
     }
 
     // The command is only for the help and for completion, because its words are read before the parser runs.
@@ -171,7 +178,7 @@ internal static class CommandTree
         ("stack", StackCommands.Create),
         ("preview", PreviewCommands.Create),
         ("git", SourceCommands.Create),
-        ("node", NodeCommands.Create),
+        ("node", CreateNode),
         ("network", NetworkCommands.Create),
         ("endpoint", EndpointCommands.Create),
         ("secret", shell => SecretCommands.Create(shell, Model.SecretKind.Secret)),

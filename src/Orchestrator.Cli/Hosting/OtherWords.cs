@@ -15,21 +15,22 @@ internal static class OtherWords
         Command known, string path, string word) => (known is RootCommand ? "" : known.Name, word) switch
         {
             ("" or "compose" or "stack", "up" or "deploy" or "redeploy" or "apply") => [Deploy],
-            ("service", "create" or "update") => [("to change a service, edit its file and run", "orc apply")],
+            ("service", "create" or "update") =>
+            [
+                ("to change a service, edit its file and run", "orc apply"),
+                ("to replace its replicas, which also spreads them anew", "orc restart SERVICE"),
+            ],
+            ("", "get") => [Look, ("to get the file of a stack", "orc stack export STACK")],
             ("" or "compose" or "stack", "down" or "destroy" or "delete" or "remove") => [Remove, Stop],
             ("" or "compose" or "stack", "ls" or "list" or "get" or "info" or "services" or "status") => [Look],
-            ("stack" or "service", "ps") => [("to list replicas", "orc ps [STACK]")],
             ("compose" or "stack" or "service", "logs" or "exec" or "restart" or "scale" or "rollback" or "events") =>
                 [("to do that", $"orc {word}")],
-            ("compose", "images") => [("to list the images with their digests", "orc image outdated STACK")],
-            ("compose", "port") => [("to list the ports", "orc compose ps")],
             ("node", "update") =>
             [
                 ("to empty a node", "orc node drain NODE"), ("to use it again", "orc node activate NODE"),
                 ("to label it", "orc node label"),
             ],
             ("node", "top") => [("to see the load of the nodes", "orc node stats")],
-            ("node", "ps") => [("to list its replicas", "orc ps --node NODE")],
             ("", "swarm" or "init" or "join") =>
                 [("to make a cluster", "orc cluster init USER@HOST"), ("to add a machine", "orc node add USER@HOST")],
             ("", "ssh" or "shell") => [("to open a shell", "orc exec -it SERVICE sh")],
@@ -38,6 +39,14 @@ internal static class OtherWords
             _ => [.. known.Subcommands.Where(command => !command.Hidden && IsTypoOf(word, command.Name)).Take(2)
                 .Select(command => ("to use the similar command", $"{path} {command.Name}"))],
         };
+
+    /// <summary>Returns our command for a failed line whose words have another meaning in kubectl.</summary>
+    public static (string Purpose, string Command)? FindMeant(string[] words) => words switch
+    {
+        [.., "top", "node" or "nodes"] => ("to see the load of the nodes", "orc node stats"),
+        [.., "top", "pod" or "pods"] => ("to see the load of the replicas", "orc stats"),
+        _ => null,
+    };
 
     // A typo is one missing, added or wrong letter, or two adjacent letters in the wrong order.
     private static bool IsTypoOf(string word, string name)

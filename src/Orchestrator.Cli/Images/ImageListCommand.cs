@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Containers;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
@@ -24,27 +25,23 @@ internal static class ImageListCommand
         };
         var all = Flag.Switch("--all", "ignored: all images are listed", "-a");
         var digests = Flag.Switch("--digests", "ignored: the table always has the digests");
-        var whole = Flag.Switch("--no-trunc", "show whole digests");
-        var quiet = Flag.Switch("--quiet", "print only digests", "-q");
-        var filters = Flag.Many(
-            "--filter", "NAME=VALUE", "filter: dangling, label, reference, before, since, until", "-f");
-        var format = FormattedRows.Option("{{.Repository}}:{{.Tag}}");
-        var command = new Command(verb, "List images of this machine")
-            { name, all, digests, whole, quiet, filters, format };
+        var command = new Command(verb, "List images of this machine, or of all nodes if it has no agent")
+            { name, all, digests };
         if (verb == "ls")
             command.Aliases.Add("list");
-        return shell.On(command, async (session, parse, cancellation) =>
-        {
-            var images = await ListAsync(session, parse.GetValue(name), parse.GetValue(filters) ?? [], cancellation);
-            if (!parse.GetValue(quiet))
-                return FormattedRows.TemplateOf(parse, format) is { } template
-                    ? FormattedRows.Print(session, template, images.SelectMany(i => Rows(i, parse.GetValue(whole))))
-                    : session.Show(
-                        () => JsonOutput.List(images, JsonOutput.Of), () => Table(images, parse.GetValue(whole)));
-            foreach (var image in images)
-                session.Out.WriteLine(image.Digest);
-            return ExitCode.Done;
-        });
+        HiddenFlags.Refuse(command, "a machine keeps one platform of an image; use `orc image inspect`", "--tree");
+        return shell.OnList(command, async (session, parse, cancellation) =>
+            await ShowAsync(await Machines.FindAsync(session, false, cancellation), parse.GetValue(name), cancellation));
+    }
+
+    public static async Task<int> ShowAsync(Machines machines, string? name, CancellationToken stop)
+    {
+        var (session, filters) = (machines.Session, machines.Session.TakeFilters());
+        var answers = await machines.AskAsync(() => ListAsync(session, name, [.. filters], stop));
+        var images = answers.SelectMany(each => each.Answer.Select(image => (each.Hostname, Image: image))).ToList();
+        return session.Show(
+            () => JsonOutput.List(images, each => Json(each.Image, each.Hostname)),
+            () => Table(images, machines.IsCluster, session.Listing.IsWhole));
     }
 
     public static async Task<IReadOnlyList<LocalImage>> ListAsync(
@@ -86,32 +83,41 @@ internal static class ImageListCommand
             : ImageReference.TryParse(reference, out var other, out _) && other.WithoutTag() == wanted.WithoutTag();
     }
 
-    private static Table Table(IEnumerable<LocalImage> images, bool isWhole)
+    private static JsonObject Json(LocalImage image, string? hostname)
     {
-        var table = new Table("REPOSITORY", "TAG", "DIGEST", "CREATED", "SIZE");
-        foreach (var image in images)
+        var json = JsonOutput.Of(image);
+        if (hostname is not null)
+            json["node"] = hostname;
+        return json;
+    }
+
+    private static Table Table(List<(string? Hostname, LocalImage Image)> images, bool hasNodes, bool isWhole)
+    {
+        var table = new Table(["REPOSITORY", "TAG", "DIGEST", "CREATED", "SIZE", .. hasNodes ? ["NODE"] : (string[])[]]);
+        foreach (var (hostname, image) in images)
             foreach (var name in NamesOf(image))
-                table.Add(
+            {
+                table.Add([
                     name is null ? None : $"{name.Registry}/{name.Repository}", name?.Tag ?? None,
                     isWhole ? image.Digest : string.Concat(image.Digest.Take(ShortDigest)), Age(image),
-                    Amount.Bytes(image.SizeBytes));
+                    Amount.Bytes(image.SizeBytes), .. hostname is null ? [] : (string[])[hostname],
+                ]);
+                table.Describe(() => new RowFacts(FieldsOf(image, name, isWhole)) { Key = image.Digest });
+            }
         return table;
     }
 
-    // The fields and their forms are those of Docker, because scripts compare them.
-    private static IEnumerable<JsonObject> Rows(LocalImage image, bool isWhole) => NamesOf(image).Select(name =>
-        new JsonObject
-        {
-            ["ID"] = isWhole ? image.Digest : string.Concat(image.Digest.Take(ShortDigest)).Split(':')[^1],
-            ["Repository"] = name?.ShortName ?? None,
-            ["Tag"] = name?.Tag ?? None,
-            ["Digest"] = image.Digest,
-            ["CreatedSince"] = Age(image),
-            ["CreatedAt"] = DateTimeOffset.FromUnixTimeMilliseconds(image.CreatedMs)
-                .ToString("yyyy-MM-dd HH:mm:ss '+0000 UTC'", CultureInfo.InvariantCulture),
-            ["Size"] = Amount.Bytes(image.SizeBytes),
-            ["Containers"] = image.UsedBy.Count.ToString(CultureInfo.InvariantCulture),
-        });
+    private static JsonObject FieldsOf(LocalImage image, ImageReference? name, bool isWhole) => new JsonObject
+    {
+        ["ID"] = isWhole ? image.Digest : string.Concat(image.Digest.Take(ShortDigest)).Split(':')[^1],
+        ["Repository"] = name?.ShortName ?? None,
+        ["Tag"] = name?.Tag ?? None,
+        ["Digest"] = image.Digest,
+        ["CreatedSince"] = Age(image),
+        ["CreatedAt"] = ContainerRows.TimeOf(image.CreatedMs),
+        ["Size"] = Amount.Bytes(image.SizeBytes),
+        ["Containers"] = image.UsedBy.Count.ToString(CultureInfo.InvariantCulture),
+    };
 
     private static IEnumerable<ImageReference?> NamesOf(LocalImage image) => image.References
         .Select(text => ImageReference.TryParse(text, out var name, out _) ? name : null).DefaultIfEmpty();

@@ -130,22 +130,29 @@ internal static class LocalImageCommands
     private static Command Prune(Shell shell)
     {
         var all = Flag.Switch("--all", "also remove named images that no container uses", "-a");
-        var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
+        var force = Flag.Switch("--force", "do not ask before all nodes are pruned", "-f");
         var filters = Flag.Many("--filter", "NAME=VALUE", "filter: dangling, label, until");
-        var command = new Command("prune", "Remove images of this machine without a name") { all, filters, force };
+        var command = new Command("prune", "Remove images without a name, here or else on all nodes")
+            { all, filters, force };
         PruneImagesRequest RequestOf(ParseResult parse) =>
             new PruneImagesRequest { All = parse.GetValue(all), Filters = { parse.GetValue(filters) ?? [] } };
-        Task DryRunAsync(DryRun dryRun, ParseResult parse) =>
-            dryRun.AskAgentAsync(new LocalRemovals { PruneImages = RequestOf(parse) });
+        async Task DryRunAsync(DryRun dryRun, ParseResult parse) =>
+            await (await Machines.FindAsync(dryRun.Session, false, dryRun.Stop))
+                .ListAsync(dryRun, new LocalRemovals { PruneImages = RequestOf(parse) });
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
-            var request = RequestOf(parse);
-            await CheckFiltersAsync(session, request.Filters, cancellation);
-            var answer = await session.Images.PruneAsync(request, cancellationToken: cancellation);
-            foreach (var removed in answer.Removed)
-                session.Out.WriteLine(removed);
-            session.Error.WriteLine($"{answer.Removed.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
-            return ExitCode.Done;
+            var (request, machines) = (RequestOf(parse), await Machines.FindAsync(session, false, cancellation));
+            await ConsentOptions.ConfirmPruneAsync(session, parse.GetValue(force), cancellation);
+            foreach (var hostname in machines.Visit())
+            {
+                await CheckFiltersAsync(session, request.Filters, cancellation);
+                var answer = await session.Images.PruneAsync(request, cancellationToken: cancellation);
+                foreach (var removed in answer.Removed)
+                    session.Out.WriteLine(removed);
+                session.Error.WriteLine($"{hostname}{(hostname is null ? "" : ": ")}{answer.Removed.Count} removed, "
+                    + $"{Amount.Bytes(answer.Bytes)} freed");
+            }
+            return machines.EndPrune();
         });
     }
 

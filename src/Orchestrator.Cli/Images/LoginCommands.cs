@@ -75,7 +75,7 @@ internal static class LoginCommands
     }
 
     /// <summary>Creates `orc registry ls`.</summary>
-    public static Command List(Shell shell) => shell.On(
+    public static Command List(Shell shell) => shell.OnList(
         new Command("ls", "List registries and the accounts with which nodes pull"), async (session, _, cancellation) =>
     {
         var logins = (await session.Api.ListSecretsAsync(new ListSecretsRequest { Kind = SecretKind.Login }, cancellationToken: cancellation)).Secrets;

@@ -45,7 +45,7 @@ internal static class RegistryUserCommands
         });
     }
 
-    private static Command List(Shell shell) => shell.On(
+    private static Command List(Shell shell) => shell.OnList(
         new Command("ls", "List the users of the cluster's registry"), async (session, _, cancellation) =>
     {
         var request = new ListRegistryUsersRequest();

@@ -72,7 +72,7 @@ internal static class ContextCommands
         });
     }
 
-    private static Command List(Shell shell) => shell.On(
+    private static Command List(Shell shell) => shell.OnList(
         new Command("ls", "List the administrators who have a context of their own"),
         async (session, _, cancellation) =>
     {

@@ -17,7 +17,7 @@ internal static class SavedContextCommands
         List(shell), Use(shell), Import(shell), Remove(shell),
     };
 
-    private static Command List(Shell shell) => shell.On(new Command("ls", "List your clusters"), (session, _, _) =>
+    private static Command List(Shell shell) => shell.OnList(new Command("ls", "List your clusters"), (session, _, _) =>
     {
         var names = session.Contexts.Names;
         if (File.Exists(AdminContext.DefaultPath))

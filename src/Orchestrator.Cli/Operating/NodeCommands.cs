@@ -20,7 +20,8 @@ internal static class NodeCommands
     public static async Task<IReadOnlyDictionary<string, string>> HostnamesAsync(Session session, CancellationToken cancellation) =>
         (await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation)).Nodes.ToDictionary(n => n.Id, n => n.Hostname);
 
-    private static Command List(Shell shell) => shell.On(new Command("ls", "List nodes"), async (session, _, cancellation) =>
+    private static Command List(Shell shell) =>
+        shell.OnList(new Command("ls", "List nodes"), async (session, _, cancellation) =>
     {
         var answer = await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation);
         var nodes = answer.Nodes.OrderBy(n => n.Hostname, StringComparer.Ordinal).ToList();
@@ -160,8 +161,21 @@ internal static class NodeCommands
                 description.OutboundOnly ? $"{description.Address} (outbound only)" : description.Address,
                 (description.NanoCpus / 1e9m).ToString("0.##", CultureInfo.InvariantCulture), Amount.Bytes(description.MemoryBytes), Resources(description), description.Version,
                 Labels(node));
+            table.Describe(() => FactsOf(node));
         }
         return table;
+    }
+
+    private static RowFacts FactsOf(Node node)
+    {
+        var fields = new System.Text.Json.Nodes.JsonObject
+        {
+            ["ID"] = node.Id, ["Hostname"] = node.Hostname, ["Status"] = Status(node),
+            ["Availability"] = Available(node), ["EngineVersion"] = node.Description?.Version ?? "",
+        };
+        var facts = RowFacts.Of(fields, node.Labels);
+        (facts.Searched["name"], facts.Searched["node.label"]) = ([node.Hostname], facts.Searched["label"]);
+        return facts;
     }
 
     private static string Resources(NodeDescription description) =>

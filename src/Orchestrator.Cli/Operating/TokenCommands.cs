@@ -20,7 +20,7 @@ internal static class TokenCommands
             List(shell), Make(shell), Rotate(shell), Remove(shell),
         };
 
-    private static Command List(Shell shell) => shell.On(
+    private static Command List(Shell shell) => shell.OnList(
         new Command("ls", "List the join tokens that are valid now, without their secrets"),
         async (session, _, cancellation) =>
     {

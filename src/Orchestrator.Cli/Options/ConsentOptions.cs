@@ -79,6 +79,11 @@ internal sealed class ConsentOptions
             throw new RefusedException("nothing was changed");
     }
 
+    /// <summary>Asks before a prune whose words do not tell that it reaches all nodes.</summary>
+    public static Task ConfirmPruneAsync(Session session, bool isMeant, CancellationToken stop) =>
+        isMeant || !session.IsLaptop ? Task.CompletedTask
+            : ConfirmAsync(session, "This machine has no agent. Prune all nodes of the cluster?", stop);
+
     /// <param name="isUsual">True if Enter alone agrees. The end of the input never does.</param>
     public static async Task<bool> IsAgreedAsync(Session session, string question, bool isUsual, CancellationToken stop)
     {

@@ -10,8 +10,20 @@ internal sealed class Table(params string[] headers)
     private const int MinLastColumn = 16;
 
     private readonly List<string[]> _rows = [];
+    private readonly Dictionary<int, Func<RowFacts>> _facts = [];
+
+    public IReadOnlyList<string> Headers => headers;
+
+    /// <summary>True if <c>--format json</c> prints one array, and not a line for each row.</summary>
+    public bool IsJsonArray { get; init; }
 
     public void Add(params string[] cells) => _rows.Add([.. cells.Select(Text.OneLine)]);
+
+    /// <summary>Tells scripts more about the row that was added last.</summary>
+    public void Describe(Func<RowFacts> facts) => _facts[_rows.Count - 1] = facts;
+
+    public IEnumerable<ListedRow> ListRows() =>
+        _rows.Select((cells, index) => new ListedRow(headers, cells, _facts.GetValueOrDefault(index)?.Invoke()));
 
     /// <param name="width">The width of the terminal. 0 means that nothing is cut.</param>
     public string Render(int width)

@@ -83,7 +83,7 @@ internal static class SourceCommands
     }
 
     private static Command List(Shell shell) =>
-        shell.On(new Command("ls", "List the Git sources"), async (session, _, stop) =>
+        shell.OnList(new Command("ls", "List the Git sources"), async (session, _, stop) =>
     {
         var all = await new SourceClient(session, stop).Api.ListSourcesAsync(new ListSourcesRequest(),
             cancellationToken: stop);

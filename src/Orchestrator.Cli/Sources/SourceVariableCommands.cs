@@ -50,7 +50,8 @@ internal static class SourceVariableCommands
     private static Command List(Shell shell)
     {
         var name = SourceClient.Name();
-        return shell.On(new Command("ls", "List the names of the variables") { name }, async (session, parse, stop) =>
+        return shell.OnList(
+            new Command("ls", "List the names of the variables") { name }, async (session, parse, stop) =>
         {
             var source = (await new SourceClient(session, stop).FindAsync(parse.GetRequiredValue(name))).Source;
             var table = new Table("STACK", "NAME");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 
@@ -22,7 +23,7 @@ internal static class EndpointCommands
         var command = new Command("ls", "List the addresses and ports of services, and how many backends each has")
             { stack };
         command.Aliases.Add("list");
-        return shell.On(command, async (session, parse, cancellation) =>
+        return shell.OnList(command, async (session, parse, cancellation) =>
         {
             var endpoints = await AskAsync(session, new ListEndpointsRequest { Stack = parse.GetValue(stack) ?? "" }, cancellation);
             return session.Show(() => JsonOutput.List(endpoints, JsonOutput.Of), () => Table(endpoints));

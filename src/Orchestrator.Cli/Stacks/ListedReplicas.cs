@@ -9,8 +9,10 @@ namespace Orchestrator.Cli.Stacks;
 /// this machine's agent lists the replicas on this machine.</summary>
 internal sealed record ListedReplicas(
     IReadOnlyList<Replica> Replicas, IReadOnlyDictionary<string, string> Hostnames,
-    IReadOnlyList<(Service Job, string Words)> Jobs)
+    IReadOnlyDictionary<string, Service> Services, IReadOnlyList<(Service Job, string Words)> Jobs)
 {
+    public bool IsEmpty => Replicas.Count + Jobs.Count == 0;
+
     public static async Task<ListedReplicas> GetAsync(
         Session session, ListReplicasRequest asked, CancellationToken cancellation)
     {
@@ -34,10 +36,13 @@ internal sealed record ListedReplicas(
     {
         var replicas = session.Api.ListReplicasAsync(asked, cancellationToken: cancellation).ResponseAsync;
         var hostnames = NodeCommands.HostnamesAsync(session, cancellation);
-        var jobs = session.Json ? Task.FromResult<IReadOnlyList<(Service, string)>>([])
-            : JobsAsync(session, asked, cancellation);
-        await Task.WhenAll(replicas, hostnames, jobs);
-        return new((await replicas).Replicas, await hostnames, await jobs);
+        var statuses = session.Api.ListServicesAsync(
+            new ListServicesRequest { Stack = asked.Stack }, cancellationToken: cancellation).ResponseAsync;
+        await Task.WhenAll(replicas, hostnames, statuses);
+        var services = (await statuses).Services.Select(status => status.Service).ToList();
+        return new(
+            (await replicas).Replicas, await hostnames, services.ToDictionary(service => service.Id),
+            session.Json ? [] : ListJobs(asked, services));
     }
 
     private static async Task<ListedReplicas> OfMachineAsync(
@@ -53,17 +58,13 @@ internal sealed record ListedReplicas(
             .Where(r => asked.Service.Length == 0 || asked.Service == r.Service || asked.Service == r.ServiceId)
             .ToList();
         var hostnames = replicas.Select(r => r.NodeId).Distinct().ToDictionary(id => id, _ => answer.Hostname);
-        return new(replicas, hostnames, []);
+        return new(replicas, hostnames, new Dictionary<string, Service>(), []);
     }
 
     /// <summary>Returns the scheduled jobs, each with a description. They are listed separately, because a job has no
     /// replicas between its runs.</summary>
-    private static async Task<IReadOnlyList<(Service Job, string Words)>> JobsAsync(
-        Session session, ListReplicasRequest asked, CancellationToken cancellation)
+    private static List<(Service Job, string Words)> ListJobs(ListReplicasRequest asked, List<Service> services)
     {
-        var request = new ListServicesRequest { Stack = asked.Stack };
-        var answer = await session.Api.ListServicesAsync(request, cancellationToken: cancellation);
-        var services = answer.Services.Select(s => s.Service).ToList();
         var jobs = services.Where(s => s.Spec?.IsScheduled() == true)
             .Where(s => asked.Service.Length == 0 || asked.Service == s.Name || asked.Service == s.Id);
         return [.. jobs.Select(s => (s, JobWords.Of(s, services)))];

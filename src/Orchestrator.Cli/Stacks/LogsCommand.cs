@@ -13,6 +13,16 @@ internal static class LogsCommand
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Creates <c>orc service logs</c>. The names before the lines have no ids anyway.</summary>
+    public static Command CreateAsSwarm(Shell shell)
+    {
+        var command = Create(shell);
+        command.Hidden = true;
+        command.Options.Single(option => option.Name == "--no-prefix").Aliases.Add("--raw");
+        HiddenFlags.Accept(command, "--no-task-ids", "--no-trunc", "--no-resolve");
+        return command;
+    }
+
     public static Command Create(Shell shell)
     {
         var source = new Argument<string[]>("SERVICE|STACK")
@@ -30,6 +40,7 @@ internal static class LogsCommand
         options.AddTo(command);
         var search = new LogSearchOptions(options);
         search.AddTo(command);
+        HiddenFlags.Accept(command, "--details");
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var names = parse.GetValue(source) ?? [];

@@ -21,17 +21,12 @@ internal static class NetworkCommands
 
     private static Command List(Shell shell)
     {
-        var quiet = Flag.Switch("--quiet", "print only names", "-q");
-        var command = new Command("ls", "List networks and their free addresses") { quiet };
+        var command = new Command("ls", "List networks and their free addresses");
         command.Aliases.Add("list");
-        return shell.On(command, async (session, parse, cancellation) =>
+        return shell.OnList(command, async (session, _, cancellation) =>
         {
             var networks = await ListAsync(session, "", cancellation);
-            if (!parse.GetValue(quiet))
-                return session.Show(() => JsonOutput.List(networks, JsonOutput.Of), () => Table(networks));
-            foreach (var network in networks)
-                session.Out.WriteLine(network.Network.Id);
-            return ExitCode.Done;
+            return session.Show(() => JsonOutput.List(networks, JsonOutput.Of), () => Table(networks));
         });
     }
 
@@ -165,6 +160,11 @@ internal static class NetworkCommands
             table.Add(
                 status.Network.Id, SubnetsOf(status.Network), Kind(status.Network), Of(status.VirtualIpsUsed, status.VirtualIps), Of(status.BlocksUsed, status.Blocks),
                 string.Join(", ", nodes));
+            var fields = new JsonObject
+            {
+                ["ID"] = status.Network.Id, ["Name"] = status.Network.Id, ["Driver"] = "overlay", ["Scope"] = "swarm",
+            };
+            table.Describe(() => RowFacts.Of(fields, status.Network.Labels));
         }
         return table;
     }

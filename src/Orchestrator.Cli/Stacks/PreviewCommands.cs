@@ -37,7 +37,7 @@ internal static class PreviewCommands
         {
             Description = "only the previews of this stack", Arity = ArgumentArity.ZeroOrOne,
         };
-        return shell.On(new Command("ls", "List previews") { parent }, async (session, parse, stop) =>
+        return shell.OnList(new Command("ls", "List previews") { parent }, async (session, parse, stop) =>
         {
             var previews = await ListAsync(session, parse.GetValue(parent), stop);
             var table = new Table("STACK", "NAME", "STATE", "ENDS", "ADDRESS");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -10,10 +11,13 @@ internal sealed class ProjectView : IProjectView
     public Task<string> CompleteAsync(Session session, string name, CancellationToken stop) =>
         ServiceNames.CompleteAsync(session, name, stop);
 
+    public bool HasService(Session session, string name) =>
+        new ComposeOptions().FindServices(session, null)?.Contains(name) == true;
+
     public async Task<StartRunResponse> StartRunAsync(
         Session session, ParseResult parse, Option<string[]> accept, StartRunRequest request, CancellationToken stop)
     {
-        var service = ComposeOptions.FindStack(session) is not null
+        var service = request.Service.Length > 0 && ComposeOptions.FindStack(session) is not null
             && (await ServiceNames.ReadAsync(session, stop)).TryFind(request.Service) is { IsStack: false } found
             ? found.Services[0].Service : null;
         var edits = service is null ? null
@@ -26,6 +30,8 @@ internal sealed class ProjectView : IProjectView
         }
         // A leader of 0.7.0 attaches only to the run of a project, so the output comes through the log there.
         var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: stop);
+        if (info.FormatLevel < FormatLevel.Eighth && request.Spec.Container.StdinOpen)
+            throw new RefusedException(LevelErrors.TooEarly("-i"), ExitCode.NotMade);
         request.Attached &= info.FormatLevel >= FormatLevel.Eighth;
         return await session.Api.StartRunAsync(request, cancellationToken: stop);
     }

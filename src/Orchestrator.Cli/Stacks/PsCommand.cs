@@ -2,59 +2,108 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Containers;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Stacks;
 
-internal static class PsCommand
+/// <summary>Implements <c>orc ps</c>, and Swarm's words for it.</summary>
+internal sealed class PsCommand
 {
+    private readonly PsOptions _options = new PsOptions
+    {
+        Last = Flag.Number("--last", "show only so many, the newest first"),
+    };
+
+    private readonly Option<string?> _service = Flag.Text("--service", "SERVICE", "show only this service", "-s");
+    private readonly Option<string?> _node = Flag.Text("--node", "NODE", "show only this node", "-n");
+    private readonly Option<bool> _nodeIds = new Option<bool>("--no-resolve") { Hidden = true };
+
+    private readonly Argument<string?> _subject;
+
+    private PsCommand(string subject) => _subject = new Argument<string?>(subject)
+    {
+        Description = "show only this stack, or else the service of this name", Arity = ArgumentArity.ZeroOrOne,
+    };
+
     public static Command Create(Shell shell)
     {
-        var stack = new Argument<string?>("STACK")
+        var ps = new PsCommand("STACK");
+        var command = new Command("ps", "List replicas with their nodes, and this machine's containers")
         {
-            Description = "show only this stack, or else the service of this name",
-            Arity = ArgumentArity.ZeroOrOne,
+            ps._subject, ps._service, ps._node, ps._nodeIds,
         };
-        var service = new Option<string?>("--service", "-s")
+        ps._options.AddTo(command);
+        return shell.OnList(command, ps.RunAsync);
+    }
+
+    /// <summary>Creates the verb <c>ps</c> of a group. As in Swarm, it includes the replicas that have ended.</summary>
+    /// <param name="subject">STACK, SERVICE or NODE.</param>
+    public static Command CreateFor(Shell shell, string subject)
+    {
+        var ps = new PsCommand(subject);
+        var command = new Command("ps", "List replicas") { ps._subject, ps._nodeIds };
+        (command.Hidden, ps._subject.Description) = (true, "show only its replicas");
+        return shell.OnList(command, async (session, parse, stop) =>
         {
-            Description = "show only this service",
-            HelpName = "SERVICE",
-        };
-        var node = new Option<string?>("--node", "-n") { Description = "show only this node", HelpName = "NODE" };
-        var all = new Option<bool>("--all", "-a") { Description = "include replicas that ended and were replaced" };
-        var quiet = new Option<bool>("--quiet", "-q")
-        {
-            Description = "print only the ids of this machine's containers, for `orc rm` and similar commands",
-        };
-        var filters = new Option<string[]>("--filter", "-f")
-        {
-            Description = "filter this machine's containers (see `orc container ls --help`)",
-            HelpName = "NAME=VALUE",
-        };
-        var command = new Command(
-            "ps", "List replicas with their nodes, and this machine's containers")
-            { stack, service, node, all, quiet, filters };
-        return shell.On(command, async (session, parse, cancellation) =>
-        {
-            var ofMachine = session.HasEngine && parse.GetValue(stack) is null && parse.GetValue(service) is null && parse.GetValue(node) is null;
-            var local = ofMachine ? await ListLocalAsync(session, parse.GetValue(all), parse.GetValue(filters) ?? [], cancellation) : [];
-            if (parse.GetValue(quiet) || parse.GetValue(filters) is { Length: > 0 })
-                return ListCommands.Show(session, local, parse.GetValue(quiet), whole: false);
+            var name = parse.GetValue(ps._subject) ?? "";
             var request = new ListReplicasRequest
             {
-                Stack = parse.GetValue(stack) ?? "", Service = parse.GetValue(service) ?? "", Node = parse.GetValue(node) ?? "", All = parse.GetValue(all),
+                Stack = subject == "STACK" ? name : "", Node = subject == "NODE" ? name : "", All = true,
+                Service = subject == "SERVICE" ? await ServiceNames.CompleteAsync(session, name, stop) : "",
             };
-            var (replicas, hostnames, jobs) = await ListedReplicas.GetAsync(session, request, cancellation);
-            if (replicas.Count + jobs.Count == 0 && await NameServiceAsync(session, request, cancellation))
-                (replicas, hostnames, jobs) = await ListedReplicas.GetAsync(session, request, cancellation);
-            if (session.Json || replicas.Count + jobs.Count > 0 || local.Count == 0)
-                session.Show(() => Json(InOrder(replicas), hostnames, local), () => List(InOrder(replicas), hostnames, jobs));
-            if (session.Json || local.Count == 0)
-                return ExitCode.Done;
-            session.Out.Write(replicas.Count + jobs.Count > 0 ? "\n" : "");
-            return ListCommands.Show(session, local, idsOnly: false, whole: false);
+            return ps.Show(session, parse, await ListedReplicas.GetAsync(session, request, stop), null, []);
         });
+    }
+
+    /// <summary>Returns whether a filter asks for replicas that have ended, which then needs no <c>--all</c>.</summary>
+    public static bool AsksForEnded(Listing listing) =>
+        listing.Filters.Any(filter => filter is "status=exited" || filter.Split('=')[0] == "exited");
+
+    private async Task<int> RunAsync(Session session, ParseResult parse, CancellationToken stop)
+    {
+        var request = new ListReplicasRequest
+        {
+            Stack = parse.GetValue(_subject) ?? "", Service = parse.GetValue(_service) ?? "",
+            Node = parse.GetValue(_node) ?? "", All = _options.HasEnded(parse) || AsksForEnded(session.Listing),
+        };
+        var ofMachine = !session.IsLaptop && session.HasEngine && request is { Stack: "", Service: "", Node: "" };
+        // Scripts pass such a list to `orc rm` or `orc stop`, which know only the containers of this machine.
+        var isLocal = ofMachine && (session.Listing.IsForScripts || session.Listing.Filters.Count > 0);
+        var local = ofMachine ? await ListCommands.ListAsync(session, _options, parse, stop) : [];
+        if (isLocal)
+            return ListCommands.Show(session, local);
+        var listed = await ListedReplicas.GetAsync(session, request, stop);
+        if (listed.IsEmpty && await NameServiceAsync(session, request, stop))
+            listed = await ListedReplicas.GetAsync(session, request, stop);
+        if (session.Json || !listed.IsEmpty || local.Count == 0)
+            Show(session, parse, listed, _options.CountOf(parse), local, hasEnded: request.All);
+        if (session.Json || local.Count == 0)
+            return ExitCode.Done;
+        session.Out.Write(listed.IsEmpty ? "" : "\n");
+        return ListCommands.Show(session, local);
+    }
+
+    private int Show(
+        Session session, ParseResult parse, ListedReplicas listed, int? count, List<LocalContainer> local,
+        bool hasEnded = true)
+    {
+        var isPlain = session.Listing is { IsForScripts: false, Filters.Count: 0 };
+        listed = parse.GetValue(_nodeIds) ? listed with { Hostnames = new Dictionary<string, string>() } : listed;
+        var filters = session.Listing.FiltersByName;
+        session.TakeFilters();
+        // A script takes each row for a container that runs, so it gets no last word of an ended one.
+        var replicas = InOrder(listed.Replicas).Where(replica => isPlain || hasEnded || replica.IsLive()).ToList();
+        if (filters.Count > 0)
+            replicas = [.. replicas.Zip(List(listed, replicas, true).ListRows())
+                .Where(pair => pair.Second.Matches(filters)).Select(pair => pair.First)];
+        if (count is not null)
+            replicas = [.. replicas.OrderByDescending(replica => replica.CreatedRevision).Take(count.Value)];
+        var table = List(listed, replicas, session.Listing.IsWhole);
+        foreach (var (job, words) in isPlain && count is null ? listed.Jobs : [])
+            table.Add("", job.Stack, job.Name, "", "scheduled", "", Text.Image(job.Spec.Container), "", words);
+        return session.Show(() => Json(replicas, listed.Hostnames, local), () => table);
     }
 
     // Turns the name of a stack that does not exist into that of a service, if there is one.
@@ -84,13 +133,6 @@ internal static class PsCommand
         return list;
     }
 
-    private static async Task<IReadOnlyList<LocalContainer>> ListLocalAsync(Session session, bool all, IEnumerable<string> filters, CancellationToken cancellation)
-    {
-        var request = new ListLocalRequest { All = all };
-        request.Filters.AddRange(filters);
-        return (await session.Containers.ListAsync(request, cancellationToken: cancellation)).Containers;
-    }
-
     /// <summary>Returns the replica as the server describes it, with the node's hostname. The spec is left out, because
     /// <c>orc service inspect</c> shows it.</summary>
     public static JsonObject Json(Replica replica, IReadOnlyDictionary<string, string> hostnames)
@@ -102,17 +144,32 @@ internal static class PsCommand
         return json;
     }
 
-    public static Table List(IEnumerable<Replica> replicas, IReadOnlyDictionary<string, string> hostnames, IEnumerable<(Service Job, string Words)> jobs)
+    private static Table List(ListedReplicas listed, List<Replica> replicas, bool isWhole)
     {
-        var table = new Table("ID", "STACK", "REPLICA", "NODE", "STATE", "SINCE", "IMAGE", "WHY");
+        var table = new Table("ID", "STACK", "REPLICA", "NODE", "STATE", "SINCE", "IMAGE", "PORTS", "WHY");
         foreach (var replica in replicas)
+        {
+            var service = listed.Services.GetValueOrDefault(replica.ServiceId);
+            var isStopping = replica.IsLive() && replica.Desired == DesiredState.DesiredShutdown;
             table.Add(
-                Text.ShortId(replica.Id), replica.Stack, Text.Name(replica), hostnames.GetValueOrDefault(replica.NodeId, replica.NodeId),
-                Text.State(replica) + (replica.IsLive() && replica.Desired == DesiredState.DesiredShutdown ? ", stopping" : ""),
-                Text.Age(Since(replica)), Text.Image(replica.Spec?.Container), Text.Reason(replica));
-        foreach (var (job, words) in jobs)
-            table.Add("", job.Stack, job.Name, "", "scheduled", "", Text.Image(job.Spec.Container), words);
+                isWhole ? replica.Id : Text.ShortId(replica.Id), replica.Stack, Text.Name(replica),
+                listed.Hostnames.GetValueOrDefault(replica.NodeId, replica.NodeId),
+                Text.State(replica) + (isStopping ? ", stopping" : ""), Text.Age(Since(replica)),
+                Text.Image(replica.Spec?.Container),
+                replica.IsLive() && (service?.Spec ?? replica.Spec) is { } spec ? Text.Ports(spec) : "",
+                Text.Reason(replica));
+            table.Describe(() => AddSwarmFields(ReplicaContainers.FactsOf(replica, service, isWhole), replica, listed));
+        }
         return table;
+    }
+
+    private static RowFacts AddSwarmFields(RowFacts facts, Replica replica, ListedReplicas listed)
+    {
+        facts.Fields["Node"] = listed.Hostnames.GetValueOrDefault(replica.NodeId, replica.NodeId);
+        facts.Fields["DesiredState"] = replica.Desired == DesiredState.DesiredShutdown ? "Shutdown" : "Running";
+        facts.Fields["CurrentState"] = $"{replica.State()} {Text.Age(Since(replica))} ago";
+        facts.Fields["Error"] = replica.Observed?.Message ?? "";
+        return facts;
     }
 
     public static IEnumerable<Replica> InOrder(IEnumerable<Replica> replicas) => replicas

@@ -30,7 +30,7 @@ internal static class SecretCommands
     {
         var command = new Command("ls", $"List {word}s, those of stacks too");
         command.Aliases.Add("list");
-        return shell.On(command, async (session, _, cancellation) =>
+        return shell.OnList(command, async (session, _, cancellation) =>
         {
             var secrets = (await session.Api.ListSecretsAsync(new ListSecretsRequest { Kind = kind }, cancellationToken: cancellation)).Secrets;
             return session.Show(() => JsonOutput.List(secrets, JsonOutput.Of), () => Table(secrets));

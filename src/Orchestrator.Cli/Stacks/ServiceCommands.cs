@@ -19,17 +19,20 @@ internal static class ServiceCommands
     public static Command Create(Shell shell) =>
         new Command("service", "List, inspect, scale, wake and remove services; run jobs")
         {
-            List(shell), Inspect(shell), Scale(shell), Wake(shell), Run(shell), Remove(shell),
+            List(shell, "ls"), Inspect(shell), Scale(shell), Wake(shell), Run(shell), Remove(shell),
+            PsCommand.CreateFor(shell, "SERVICE"), LogsCommand.CreateAsSwarm(shell),
         };
 
-    private static Command List(Shell shell)
+    public static Command List(Shell shell, string verb)
     {
         var stack = new Argument<string?>("STACK")
         {
             Description = "show only this stack",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        return shell.On(new Command("ls", "List services") { stack }, async (session, parse, cancellation) =>
+        var command = new Command(verb, "List services") { stack };
+        command.Hidden = verb != "ls";
+        return shell.OnList(command, async (session, parse, cancellation) =>
         {
             var request = new ListServicesRequest { Stack = parse.GetValue(stack) ?? "" };
             var services = (await session.Api.ListServicesAsync(request, cancellationToken: cancellation)).Services
@@ -235,6 +238,19 @@ internal static class ServiceCommands
 
     // Creates the table of services. Each run of a job is a service, too. Runs of a scheduled job are left out, because
     // the job's own line describes them. Runs of `orc run --cluster` are listed until they are removed.
+    private static RowFacts FactsOf(ServiceStatus status, string[] cells)
+    {
+        var service = status.Service;
+        var fields = new JsonObject
+        {
+            ["ID"] = service.Id, ["Name"] = $"{service.Stack}_{service.Name}", ["Replicas"] = cells[2],
+            ["Mode"] = service.Spec?.Mode == ServiceMode.Global ? "global" : "replicated",
+            ["Image"] = cells[3], ["Ports"] = cells[4],
+        };
+        var labels = service.Spec?.Labels.AsEnumerable() ?? [];
+        return RowFacts.Of(fields, labels.Append(KeyValuePair.Create("com.docker.stack.namespace", service.Stack)));
+    }
+
     private static Table Table(IReadOnlyList<ServiceStatus> services)
     {
         var all = services.Select(s => s.Service).ToList();
@@ -248,6 +264,7 @@ internal static class ServiceCommands
                 Text.Image(status.Service.Spec?.Container), status.Service.Spec is { } spec ? Text.Ports(spec) : "",
             ];
             table.Add(hasJobs ? [.. cells, status.Service.Spec?.IsScheduled() == true ? JobWords.Of(status.Service, all) : ""] : cells);
+            table.Describe(() => FactsOf(status, cells));
         }
         return table;
     }

@@ -19,7 +19,8 @@ internal static class StackCommands
         PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), DemandCommand.Create(shell),
         PolicyCommands.List(shell),
         ExportCommand.Create(shell), Rename(shell), StackNameCommands.End(shell),
-        StackSwitchCommands.Stop(shell), StackSwitchCommands.Start(shell),
+        StackSwitchCommands.Stop(shell), StackSwitchCommands.Start(shell), PsCommand.CreateFor(shell, "STACK"),
+        ServiceCommands.List(shell, "services"),
     };
 
     public static Argument<string> Name() => new("STACK") { Description = "name of the stack" };
@@ -102,7 +103,8 @@ internal static class StackCommands
         });
     }
 
-    private static Command List(Shell shell) => shell.On(new Command("ls", "List stacks"), async (session, _, cancellation) =>
+    private static Command List(Shell shell) =>
+        shell.OnList(new Command("ls", "List stacks"), async (session, _, cancellation) =>
     {
         var stacks = (await session.Api.ListStacksAsync(new ListStacksRequest(), cancellationToken: cancellation)).Stacks;
         return session.Show(() => JsonOutput.List(stacks, JsonOutput.Of), () =>

@@ -18,7 +18,7 @@ internal static class AccessTokenCommands
     };
 
     private static Command List(Shell shell) =>
-        shell.On(new("ls", "List tokens and sessions"), async (session, _, stop) =>
+        shell.OnList(new("ls", "List tokens and sessions"), async (session, _, stop) =>
     {
         var logins = (await session.Accounts.ListLoginsAsync(new(), cancellationToken: stop)).Logins;
         var table = new Table("ID", "NAME", "ROLES", "EXPIRES", "MADE BY", "FROM", "LAST USE");

@@ -14,8 +14,8 @@ internal static class AuditCommand
     {
         var (stack, user) =
             (Flag.Text("--stack", "STACK", "only this stack"), Flag.Text("--user", "NAME", "only this user"));
-        var since = Flag.Milliseconds("--since", "only records that are newer, such as 2h");
-        var until = Flag.Milliseconds("--until", "only records that are older, such as 1h");
+        var since = LogOptionSet.Time("--since", "only records since a time, or since a duration ago");
+        var until = LogOptionSet.Time("--until", "only records until a time, or until a duration ago");
         var after = Flag.Number("--after", "only records with a higher number");
         var command = new Command("audit", "Show changes, shells and refused calls; -o json prints one line for each")
         {
@@ -26,8 +26,7 @@ internal static class AuditCommand
             var request = new ListAuditRequest
             {
                 Stack = parse.GetValue(stack) ?? "", User = parse.GetValue(user) ?? "",
-                SinceMs = session.Time.GetUtcNow().ToUnixTimeMilliseconds() - parse.GetValue(since) ?? 0,
-                UntilMs = session.Time.GetUtcNow().ToUnixTimeMilliseconds() - parse.GetValue(until) ?? 0,
+                SinceMs = parse.GetValue(since), UntilMs = parse.GetValue(until),
                 After = ulong.CreateSaturating(parse.GetValue(after) ?? 0),
             };
             var records = (await session.Accounts.ListAuditAsync(request, cancellationToken: stop)).Records;

@@ -19,7 +19,8 @@ internal static class UserCommands
         },
     };
 
-    private static Command List(Shell shell) => shell.On(new("ls", "List users and groups"), async (session, _, stop) =>
+    private static Command List(Shell shell) =>
+        shell.OnList(new("ls", "List users and groups"), async (session, _, stop) =>
     {
         var all = await session.Accounts.ListUsersAsync(new(), cancellationToken: stop);
         var table = new Table("NAME", "LOGIN", "ROLES");

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Cli.Volumes;
 
@@ -10,6 +11,9 @@ namespace Orchestrator.Cli.Volumes;
 internal static class ClusterVolumes
 {
     public const string InTrash = "`orc volume replaced` has their files for a day";
+
+    public const string NoPruneFilter =
+        "--filter does not work for the cluster's volumes; use `orc volume ls -f dangling=true` and `orc volume rm`";
 
     /// <summary>Lists the volumes with these names, or all volumes if there are no names. The result has one entry for
     /// each node that has a copy of a volume. It is empty if this machine knows no cluster.</summary>
@@ -44,10 +48,9 @@ internal static class ClusterVolumes
 
     /// <summary>Removes unused volumes. Without --force it only lists them, so that the user can check the list before
     /// data is lost.</summary>
-    public static async Task<int> PruneAsync(
-        Session session, bool removes, IEnumerable<string> accepted, CancellationToken cancellation)
+    public static async Task<int> PruneAsync(Session session, VolumePrune prune, CancellationToken cancellation)
     {
-        var unused = await FindUnusedAsync(session, accepted, cancellation);
+        var (unused, removes) = (await FindUnusedAsync(session, prune, cancellation), prune.Removes);
         foreach (var volume in unused)
         {
             if (removes)
@@ -61,29 +64,27 @@ internal static class ClusterVolumes
     }
 
     /// <summary>Lists what <see cref="PruneAsync"/> removes, and notes it if that still needs --force.</summary>
-    public static async Task ListPrunedAsync(DryRun dryRun, bool isForced, IEnumerable<string> accepted)
+    public static async Task ListPrunedAsync(DryRun dryRun, VolumePrune prune)
     {
-        var unused = await FindUnusedAsync(dryRun.Session, accepted, dryRun.Stop);
+        var unused = await FindUnusedAsync(dryRun.Session, prune, dryRun.Stop);
         foreach (var volume in unused)
             await dryRun.AskAsync(api => api.RemoveVolumeAsync, RemovalOf(volume));
-        if (!isForced && unused.Count > 0)
+        if (!prune.Removes && unused.Count > 0)
             dryRun.Session.Error.WriteLine("note: the cluster's volumes go only with --force");
     }
 
     private static async Task<List<ClusterVolume>> FindUnusedAsync(
-        Session session, IEnumerable<string> accepted, CancellationToken cancellation)
+        Session session, VolumePrune prune, CancellationToken cancellation)
     {
         var all = await ListAsync(session, [], sizes: true, cancellation);
-        var unused = all.Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy is { Held: "", RemovedNode: "" })
-            .ToList();
+        var unused = all.Where(IsUnused)
+            .Where(v => prune.WithNamed || (v.KnownAs.Length == 0 && VolumeNames.IsOfSlot(v.Name))).ToList();
         // The cluster deletes the volumes of previews by itself, perhaps at this moment.
         unused.RemoveAll(v => PreviewNames.IsPreview(v.Stack));
-        // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
-        unused.RemoveAll(v => Model.Specs.DataPaths.IsPath(v.Name));
         session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
         unused.RemoveAll(v => v.Doubt.Length > 0);
         var kind = FindingKind.ProtectedVolume.Name;
-        var kept = unused.FindAll(v => v.RemovalRisk is { } risk && !accepted.Intersect([risk.Id, kind]).Any());
+        var kept = unused.FindAll(v => v.RemovalRisk is { } risk && !prune.Accepted.Intersect([risk.Id, kind]).Any());
         session.Warn(kept.Select(v => $"not pruned: {v.RemovalRisk.Problem}; --accept {kind} removes it").Distinct());
         unused.RemoveAll(kept.Contains);
         session.Warn(
@@ -100,9 +101,28 @@ internal static class ClusterVolumes
             [.. first, .. withSizes ? (string[])[size] : [], users, .. withStandbys ? (string[])[standby] : []];
         var table = new Table(Row(["VOLUME", "NODE", "SINCE"], "SIZE", "USED BY", "STANDBY"));
         foreach (var v in volumes)
+        {
             table.Add(Row([NameOf(v), v.Hostname, Text.Age(v.Copy.CreatedMs)], Size(v), Users(v), Standby(v.Standby)));
+            table.Describe(() => FactsOf(v));
+        }
         return table;
     }
+
+    private static RowFacts FactsOf(ClusterVolume volume)
+    {
+        var fields = new JsonObject
+        {
+            ["Name"] = volume.Name, ["Driver"] = "local", ["Scope"] = "local", ["Node"] = volume.Hostname,
+            ["Links"] = $"{volume.UsedBy.Count}",
+        };
+        var facts = RowFacts.Of(fields, [KeyValuePair.Create("com.docker.compose.project", volume.Stack)]);
+        facts.Searched["dangling"] = IsUnused(volume) ? ["true", "1"] : ["false", "0"];
+        return facts;
+    }
+
+    // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
+    private static bool IsUnused(ClusterVolume volume) => volume.UsedBy.Count + volume.Services.Count == 0
+        && volume.Copy is { Held: "", RemovedNode: "" } && !Model.Specs.DataPaths.IsPath(volume.Name);
 
     /// <summary>Returns the volumes of the cluster, followed by those of this machine. Volumes of the cluster have the
     /// field "cluster" with the value true.</summary>

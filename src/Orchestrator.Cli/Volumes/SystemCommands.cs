@@ -6,44 +6,54 @@ using Orchestrator.Cli.Images;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Images;
 
 namespace Orchestrator.Cli.Volumes;
 
-/// <summary>Implements `orc system`, which shows and frees the disk space of this machine.</summary>
+/// <summary>Implements `orc system`, which shows and frees the disk space of this machine or of all nodes.
+/// </summary>
 internal static class SystemCommands
 {
     public static Command Create(Shell shell) =>
-        new("system", "Manage the disk space of this machine") { DiskUsage(shell), Prune(shell) };
+        new("system", "Manage the disk space of this machine, or of the cluster") { DiskUsage(shell), Prune(shell) };
 
     private static Command DiskUsage(Shell shell)
     {
-        var format = FormattedRows.Option("{{.Type}} {{.Size}}");
+        var verbose = Flag.Switch("--verbose", "also list the images and the volumes", "-v");
         var command = new Command("df", "Show the disk space of images, containers, volumes and the build cache")
-            { format };
-        return shell.On(command, async (session, parse, cancellation) =>
+            { verbose };
+        return shell.OnList(command, async (session, parse, stop) =>
         {
-            if (session.IsLaptop)
+            if (parse.GetValue(verbose) && (session.Json || session.Listing.IsForScripts))
                 throw new RefusedException(
-                    MessageLayout.WithChoices(
-                        "no agent of this machine answers, so it has no images or volumes",
-                        ("to see the disks of the nodes", "orc node stats"),
-                        ("to see the sizes of the volumes", "orc volume ls --size"),
-                        ("to see what a prune would free", "orc system prune --cluster --dry-run")),
-                    ExitCode.Unreachable);
-            var usage = await session.Images.DiskUsageAsync(new DiskUsageRequest(), cancellationToken: cancellation);
-            if (FormattedRows.TemplateOf(parse, format) is { } template)
-                return FormattedRows.Print(session, template, Rows(usage));
-            return session.Show(() => JsonOutput.Of(usage), () =>
-            {
-                var table = new Table("TYPE", "TOTAL", "ACTIVE", "SIZE", "RECLAIMABLE");
-                foreach (var row in Rows(usage))
-                    table.Add([.. row.Select(cell => (string)cell.Value!)]);
-                if (usage.PoolBytes > 0)
-                    table.Add("Standby Pool", "1", "1", Amount.Bytes(usage.PoolBytes), $"{Amount.Bytes(0)} (0%)");
-                return table;
-            });
+                    "--verbose prints several tables; scripts use `orc images` and `orc volume ls`", ExitCode.Usage);
+            var machines = await Machines.FindAsync(session, false, stop);
+            var usages = await machines.AskAsync(
+                () => session.Images.DiskUsageAsync(new DiskUsageRequest(), cancellationToken: stop).ResponseAsync);
+            session.Show(
+                () => !machines.IsCluster ? JsonOutput.Of(usages[0].Answer) : new JsonObject(
+                    usages.Select(each => KeyValuePair.Create(each.Hostname!, (JsonNode?)JsonOutput.Of(each.Answer)))),
+                () => TableOf(usages, machines.IsCluster, withPool: !session.Listing.IsForScripts));
+            if (!parse.GetValue(verbose))
+                return ExitCode.Done;
+            session.Out.WriteLine();
+            await ImageListCommand.ShowAsync(machines with { Silent = [] }, null, stop);
+            session.Out.WriteLine();
+            return await VolumeCommands.ShowAsync(session, withSizes: true, onlyCluster: false, stop);
         });
+    }
+
+    private static Table TableOf(List<(string? Hostname, DiskUsageResponse Answer)> usages, bool hasNodes, bool withPool)
+    {
+        var table = new Table([.. hasNodes ? ["NODE"] : (string[])[], "TYPE", "TOTAL", "ACTIVE", "SIZE", "RECLAIMABLE"]);
+        foreach (var (hostname, usage) in usages)
+            foreach (var row in Rows(usage, withPool))
+            {
+                if (hostname is not null)
+                    row.Insert(0, "Node", hostname);
+                table.Add([.. row.Select(cell => (string)cell.Value!)]);
+                table.Describe(() => new RowFacts(row));
+            }
+        return table;
     }
 
     private static Command Prune(Shell shell)
@@ -53,35 +63,42 @@ internal static class SystemCommands
         var volumes = Flag.Switch(
             "--volumes", "also remove anonymous volumes that no container uses; with --cluster, all unused ones");
         var filterOption = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
-        var force = Flag.Switch("--force", "with --cluster, remove the volumes that --volumes lists", "-f");
-        var cluster = Flag.Switch("--cluster", "prune the images and build caches of all nodes, and no containers");
+        var force = Flag.Switch("--force", "do not ask, and remove the cluster's volumes that --volumes lists", "-f");
+        var cluster = Flag.Switch(
+            "--cluster", "prune the images and build caches of all nodes, and no containers [if there is no agent]");
         var consent = new ConsentOptions();
         var command = new Command("prune", "Remove stopped containers, images without a name, and unused build cache")
             { all, volumes, filterOption, force, cluster, consent.Accept };
-        string[] ReadFilters(ParseResult parse)
+        string[] ReadFilters(Session session, ParseResult parse)
         {
             var filters = parse.GetValue(filterOption) ?? [];
             if (parse.GetValue(volumes) && filters.Any(IsTime))
                 throw new RefusedException("the filter until does not work with --volumes", ExitCode.Usage);
-            if (parse.GetValue(cluster) && filters.Length > 0)
-                throw new RefusedException("--filter does not work with --cluster", ExitCode.Usage);
+            if (parse.GetValue(volumes) && (parse.GetValue(cluster) || session.IsLaptop) && filters.Length > 0)
+                throw new RefusedException(ClusterVolumes.NoPruneFilter, ExitCode.Usage);
             return filters;
         }
+        VolumePrune VolumesOf(ParseResult parse) =>
+            new VolumePrune(parse.GetValue(force), WithNamed: parse.GetValue(cluster), [.. consent.Read(parse)]);
         async Task DryRunAsync(DryRun dryRun, ParseResult parse)
         {
-            var removals = RemovalsOf(parse.GetValue(all), parse.GetValue(volumes), ReadFilters(parse));
-            await (parse.GetValue(cluster) ? ListNodePrunesAsync(dryRun, removals) : dryRun.AskAgentAsync(removals));
-            if (parse.GetValue(cluster) && parse.GetValue(volumes))
-                await ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force), consent.Read(parse));
+            var removals = RemovalsOf(parse.GetValue(all), parse.GetValue(volumes), ReadFilters(dryRun.Session, parse));
+            var machines = await Machines.FindAsync(dryRun.Session, parse.GetValue(cluster), dryRun.Stop);
+            await machines.ListAsync(dryRun, !machines.IsCluster ? removals
+                : new LocalRemovals { PruneImages = removals.PruneImages, PruneCache = removals.PruneCache });
+            if (machines.IsCluster && parse.GetValue(volumes))
+                await ClusterVolumes.ListPrunedAsync(dryRun, VolumesOf(parse));
         }
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
-            var filters = ReadFilters(parse);
-            if (parse.GetValue(cluster))
+            var filters = ReadFilters(session, parse);
+            if (await Machines.FindAsync(session, parse.GetValue(cluster), cancellation) is { IsCluster: true } nodes)
             {
-                var exitCode = await PruneNodesAsync(session, parse.GetValue(all), cancellation);
+                await ConsentOptions.ConfirmPruneAsync(
+                    session, parse.GetValue(cluster) || parse.GetValue(force), cancellation);
+                var exitCode = await PruneNodesAsync(nodes, parse.GetValue(all), filters, cancellation);
                 if (parse.GetValue(volumes))
-                    await ClusterVolumes.PruneAsync(session, parse.GetValue(force), consent.Read(parse), cancellation);
+                    await ClusterVolumes.PruneAsync(session, VolumesOf(parse), cancellation);
                 return exitCode;
             }
             await LocalImageCommands.CheckFiltersAsync(session, filters, cancellation);
@@ -108,36 +125,19 @@ internal static class SystemCommands
         });
     }
 
-    private static async Task<int> PruneNodesAsync(Session session, bool all, CancellationToken cancellation)
+    private static async Task<int> PruneNodesAsync(Machines nodes, bool all, string[] filters, CancellationToken stop)
     {
-        var nodes = await SplitNodesAsync(session, cancellation);
-        foreach (var node in nodes[true])
+        var session = nodes.Session;
+        foreach (var hostname in nodes.Visit())
         {
-            session.UseClusterAsEngine(new Grpc.Core.Metadata.Entry(BuildNodes.Header, node.Id));
-            var images = await session.Images.PruneAsync(new() { All = all }, cancellationToken: cancellation);
-            var bytes = images.Bytes + await PruneCacheAsync(session, all, [], cancellation);
-            session.Out.WriteLine($"{Text.OneLine(node.Hostname)}: {Amount.Bytes(bytes)} freed");
+            await LocalImageCommands.CheckFiltersAsync(session, filters, stop);
+            var request = new PruneImagesRequest { All = all, Filters = { filters } };
+            var images = await session.Images.PruneAsync(request, cancellationToken: stop);
+            var bytes = images.Bytes + await PruneCacheAsync(session, all, filters, stop);
+            session.Out.WriteLine($"{hostname}: {Amount.Bytes(bytes)} freed");
         }
-        session.Warn(nodes[false].Select(node => $"{node.Hostname} does not answer, and was not pruned"));
-        return nodes[false].Any() ? ExitCode.Failed : ExitCode.Done;
+        return nodes.EndPrune();
     }
-
-    private static async Task ListNodePrunesAsync(DryRun dryRun, LocalRemovals removals)
-    {
-        var nodes = await SplitNodesAsync(dryRun.Session, dryRun.Stop);
-        var prunes = new LocalRemovals { PruneImages = removals.PruneImages, PruneCache = removals.PruneCache };
-        foreach (var node in nodes[true])
-        {
-            dryRun.Session.UseClusterAsEngine(new Grpc.Core.Metadata.Entry(BuildNodes.Header, node.Id));
-            await dryRun.AskAgentAsync(prunes, node.Hostname);
-        }
-        dryRun.Result.Problems.Add(nodes[false].Select(node => $"{node.Hostname} does not answer"));
-    }
-
-    /// <summary>Returns the nodes by whether they answer.</summary>
-    private static async Task<ILookup<bool, Node>> SplitNodesAsync(Session session, CancellationToken cancellation) =>
-        (await session.Api.ListNodesAsync(new(), cancellationToken: cancellation)).Nodes
-            .OrderBy(node => node.Hostname, StringComparer.Ordinal).ToLookup(node => node.Answers());
 
     private static LocalRemovals RemovalsOf(bool all, bool volumes, string[] filters) => new LocalRemovals
     {
@@ -161,10 +161,13 @@ internal static class SystemCommands
 
     private static bool IsTime(string filter) => filter.StartsWith("until=", StringComparison.Ordinal);
 
-    private static IEnumerable<JsonObject> Rows(DiskUsageResponse usage) =>
+    private static IEnumerable<JsonObject> Rows(DiskUsageResponse usage, bool withPool) =>
     [
         Row("Images", usage.Images), Row("Containers", usage.Containers), Row("Local Volumes", usage.Volumes),
         .. usage.BuildCache is { } cache ? [Row("Build Cache", cache)] : Array.Empty<JsonObject>(),
+        .. withPool && usage.PoolBytes > 0
+            ? [Row("Standby Pool", new DiskUsage { Total = 1, Active = 1, Bytes = usage.PoolBytes })]
+            : Array.Empty<JsonObject>(),
     ];
 
     private static JsonObject Row(string type, DiskUsage usage) => new()

@@ -42,7 +42,7 @@ internal static class VolumeBackupCommands
     private static Command List(Shell shell)
     {
         var volume = new Argument<string?>("VOLUME") { Description = VolumeText, Arity = ArgumentArity.ZeroOrOne };
-        return shell.On(
+        return shell.OnList(
             new Command("ls", "List the schedules of all volumes, or the backups of one") { volume },
             async (session, parse, cancellation) =>
         {

@@ -47,22 +47,26 @@ internal static class VolumeCommands
 
     private static Command List(Shell shell)
     {
-        var quiet = Flag.Switch("--quiet", "print only the names of this machine's volumes", "-q");
         var size = Flag.Switch("--size", "show the sizes of the cluster's volumes", "-s");
-        var filters = Flag.Many("--filter", "NAME=VALUE", "filter this machine's volumes: dangling, name, label", "-f");
-        var command = new Command("ls", "List the volumes of the cluster and of this machine") { quiet, size, filters };
+        var cluster = Flag.Switch("--cluster", "list only the cluster's volumes, also for -q, --filter and --format");
+        var command = new Command("ls", "List the volumes of the cluster and of this machine") { size, cluster };
         command.Aliases.Add("list");
-        return shell.On(command, async (session, parse, cancellation) =>
+        return shell.OnList(command, (session, parse, stop) =>
+            ShowAsync(session, parse.GetValue(size), parse.GetValue(cluster), stop));
+    }
+
+    public static async Task<int> ShowAsync(Session session, bool withSizes, bool onlyCluster, CancellationToken stop)
+    {
+        if (onlyCluster || session.IsLaptop)
         {
-            var ofMachine = parse.GetValue(quiet) || parse.GetValue(filters) is { Length: > 0 };
-            var cluster = ofMachine ? [] : await ClusterVolumes.ListAsync(session, [], parse.GetValue(size), cancellation);
-            var local = ofMachine || session.HasEngine ? await ListLocalAsync(session, parse.GetValue(filters) ?? [], cancellation) : [];
-            if (!parse.GetValue(quiet))
-                return Show(session, cluster, [.. local.Where(v => !cluster.Any(c => c.Name == v.Name))], parse.GetValue(size));
-            foreach (var volume in local)
-                session.Out.WriteLine(volume.Name);
-            return ExitCode.Done;
-        });
+            var all = await ClusterVolumes.ListAsync(session, [], withSizes, stop);
+            return session.Show(() => ClusterVolumes.Json(all, []), () => ClusterVolumes.Table(all, withSizes));
+        }
+        // Scripts pass such a list to `orc volume rm`, and on a machine with an agent they mean its own volumes.
+        var ofMachine = session.Listing.IsForScripts || session.Listing.Filters.Count > 0;
+        var cluster = ofMachine ? [] : await ClusterVolumes.ListAsync(session, [], withSizes, stop);
+        var local = ofMachine || session.HasEngine ? await ListLocalAsync(session, session.TakeFilters(), stop) : [];
+        return Show(session, cluster, [.. local.Where(v => !cluster.Any(c => c.Name == v.Name))], withSizes);
     }
 
     private static async Task<IReadOnlyList<LocalVolume>> ListLocalAsync(Session session, IEnumerable<string> filters, CancellationToken cancellation)
@@ -174,22 +178,26 @@ internal static class VolumeCommands
         var all = Flag.Switch("--all", "also remove named volumes", "-a");
         var filters = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
         var force =
-            Flag.Switch("--force", "with --cluster: remove the volumes; otherwise ignored, as nothing is asked", "-f");
+            Flag.Switch("--force", "remove the cluster's volumes, which are otherwise only listed", "-f");
         var consent = new ConsentOptions();
-        var command = new Command("prune", "Remove anonymous volumes of this machine that no container uses")
+        var command = new Command("prune", "Remove unused anonymous volumes of this machine, or else of the cluster")
         {
             all, filters, cluster, force, consent.Accept,
         };
         PruneVolumesRequest RequestOf(ParseResult parse) =>
             new PruneVolumesRequest { All = parse.GetValue(all), Filters = { parse.GetValue(filters) ?? [] } };
-        Task DryRunAsync(DryRun dryRun, ParseResult parse) => parse.GetValue(cluster)
-            ? ClusterVolumes.ListPrunedAsync(dryRun, parse.GetValue(force), consent.Read(parse))
+        VolumePrune? FindClusterPrune(Session session, ParseResult parse) =>
+            !parse.GetValue(cluster) && !session.IsLaptop ? null
+            : parse.GetValue(filters) is [_, ..] ? throw new RefusedException(ClusterVolumes.NoPruneFilter, ExitCode.Usage)
+            : new VolumePrune(
+                parse.GetValue(force), parse.GetValue(cluster) || parse.GetValue(all), [.. consent.Read(parse)]);
+        Task DryRunAsync(DryRun dryRun, ParseResult parse) => FindClusterPrune(dryRun.Session, parse) is { } prune
+            ? ClusterVolumes.ListPrunedAsync(dryRun, prune)
             : dryRun.AskAgentAsync(new LocalRemovals { PruneVolumes = RequestOf(parse) });
         return shell.OnDestructive(command, DryRunAsync, async (session, parse, cancellation) =>
         {
-            if (parse.GetValue(cluster))
-                return await ClusterVolumes.PruneAsync(
-                    session, parse.GetValue(force), consent.Read(parse), cancellation);
+            if (FindClusterPrune(session, parse) is { } prune)
+                return await ClusterVolumes.PruneAsync(session, prune, cancellation);
             var answer = await session.Volumes.PruneAsync(RequestOf(parse), cancellationToken: cancellation);
             foreach (var name in answer.Names)
                 session.Out.WriteLine(name);
@@ -205,9 +213,12 @@ internal static class VolumeCommands
     {
         var table = new Table("NAME", "CREATED", "USED BY", "LABELS");
         foreach (var volume in volumes)
+        {
             table.Add(
                 volume.Name, Text.Age(volume.CreatedMs) + " ago", string.Join(", ", volume.UsedBy),
                 string.Join(", ", volume.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).Select(l => l.Value.Length == 0 ? l.Key : $"{l.Key}={l.Value}")));
+            table.Describe(() => RowFacts.Of(DockerJson.Of(volume), volume.Labels));
+        }
         return table;
     }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Cli;
-using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli.Containers;
@@ -18,11 +18,22 @@ public sealed class TemplateTests
     [InlineData("{{.Args}}", "[a b]")]
     [InlineData("{{index .Config.Labels \"x.y\"}}", "z")]
     [InlineData("{{.Mounts.0.Name}}\\tx", "v\tx")]
+    [InlineData("{{range .Args}}{{println .}}{{end}}", "a\nb\n")]
+    [InlineData("{{range $k, $v := .Config.Labels -}} {{$k}}={{$v}} {{$.State.Pid}} {{- end}}", "x.y=z 5")]
+    [InlineData("{{if .State.Health}}a{{else if eq .State.Pid 4 5}}b{{else}}c{{end}}", "b")]
+    [InlineData("{{with .State}}{{.Status | upper}}{{end}}", "RUNNING")]
+    [InlineData("{{(index .Mounts 0).Name}} {{join .Args \", \"}}", "v a, b")]
+    [InlineData("{{printf \"%-4.2s|%d\" .State.Status (len .Args)}}", "ru  |2")]
+    [InlineData("{{index .Config.Labels \"none\"}}", "")]
     public void What_people_type_is_understood(string template, string expected) => Assert.Equal(expected, Template.Render(template, Value));
 
     [Theory]
     [InlineData("{{.Nothing}}")]
-    [InlineData("{{range .Args}}{{.}}{{end}}")]
+    [InlineData("{{range .Args}}{{.}}")]
+    [InlineData("{{end}}")]
+    [InlineData("{{State}}")]
+    [InlineData("{{len (.Args}}")]
+    [InlineData("{{}}")]
     [InlineData("{{.State")]
     public void The_rest_is_refused(string template) => Assert.Throws<RefusedException>(() => Template.Render(template, Value));
 }
