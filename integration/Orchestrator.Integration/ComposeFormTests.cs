@@ -20,6 +20,6 @@ public sealed class ComposeFormTests
         var result = await TestCommands.RunAsync(
             "env", [$"ORC_BIN={SourceTree.Programs}", $"COMPOSE={words}", script]);
 
-        Assert.Contains("right  forms: 37 of 37", result.Succeeded(), StringComparison.Ordinal);
+        Assert.Contains("right  forms: 51 of 51", result.Succeeded(), StringComparison.Ordinal);
     }
 }

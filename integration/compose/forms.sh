@@ -119,6 +119,76 @@ form 'down -v' running '
   c up -d; shows db files/row mine; holds "! page db data/row" "the named volume has kept its file"
   holds "in_db test ! -e /cache/row" "the anonymous volume has kept its file"'
 
+form 'ps --format, and its names in inspect' running '
+  within 20 "try ps --format {{.Health}} web && grep -x healthy $out" || fail "web is not healthy: $(<"$out")"
+  c ps --format json worker; holds "[ \$(grep -c \"Service.:.worker\" $out) = 2 ]" "it lacks a line for each replica"
+  c ps --format "{{.Name}} {{.State}} {{range .Publishers}}{{.PublishedPort}} {{end}}" db
+  holds "grep \"^shop-db-1 running 8081\" $out" "it prints $(<"$out")"
+  c ps -q web; for name in shop-web-1 "$(<"$out")"; do
+    user $tool inspect --format "{{.State.Status}}" "$name" >"$out" 2>"$err"; prints running
+  done
+  user $tool ps --filter name=shop-db --format "{{.Names}}" >"$out"; prints shop-db-1'
+form 'ls, images, volumes, port, stats' running '
+  use_newest; c ls -q; prints shop; c ls --format json; holds "grep -F running\(4\) $out" "ls prints $(<"$out")"
+  c images web; holds "grep shop-web-1.*app.*1 $out" "images prints $(<"$out")"
+  c volumes -q; holds "grep -x shop_data $out" "volumes prints $(<"$out")"
+  c port web 80; holds "grep :8080$ $out" "port prints $(<"$out")"
+  c stats --no-stream --format "{{.CPUPerc}}" worker; holds "[ \$(grep -c %$ $out) = 2 ]" "stats prints $(<"$out")"
+  user $tool images --format "{{.Repository}}" >"$out"; holds "grep /app$ $out" "the machines have no image"
+  holds "user $tool system df -v | grep shop_data" "the volume is not measured"'
+form 'the forms of config' any '
+  use_newest; c config web; holds "grep ^..db: $out && ! grep worker: $out" "config SERVICE prints other services"
+  c config --no-interpolate; holds "grep -F {COLOR:-red} $out" "a variable is expanded"
+  c config --format json; holds "grep \"published.: .8080\" $out" "the JSON has no long form of a port"
+  c config --variables; holds "grep DB_PORT.*false.*8081 $out" "a variable is missing"
+  c config --hash web; holds "grep -Ex \"web [0-9a-f]{64}\" $out" "it prints no hash"
+  c config -o copy; holds "user grep worker: copy" "it writes no file"
+  c config --resolve-image-digests; holds "grep app:1@sha256: $out" "it adds no digest"'
+form '--dry-run' running '
+  note db web; echo COLOR=blue | put .env; c --dry-run up -d; c --dry-run stop; c --dry-run down; is_same db web'
+form 'scale' running 'note web; c scale worker=3; has worker 3; c scale worker=1; has worker 1; is_same web'
+form 'exec -d' running '
+  c exec -d db sh -c "sleep 2; echo late >/data/late"; holds "! page db data/late" "it waits"; shows db data/late late'
+form 'restart and stop keep the files of a container' running '
+  note db; in_db sh -c "echo mine >/own"; c restart db; is_new db; c stop db; c start db; serves db
+  holds "in_db grep mine /own" "the file is gone"
+  c up -d --force-recreate db; serves db; holds "in_db test ! -e /own" "a new container has the file"'
+# shellcheck disable=SC2034
+slow="trap \"echo reloaded\" HUP; trap \"sleep 3; echo clean; exit\" TERM; echo on; while sleep 0.2; do :; done"
+with_service() { echo "services: { $1: { $box, $2 } }" | put more.yaml; both=(-f compose.yaml -f more.yaml); }
+logged() { within 20 "try ${both[*]} logs $1 && grep $2 $out" || fail "$1 has not logged $2"; } # SERVICE WORD
+form 'kill, stop -t' empty '
+  with_service slow "command: [sh, -c, '"'\$slow'"']"; c "${both[@]}" up -d slow; logged slow on
+  c "${both[@]}" kill -s HUP slow; logged slow reloaded; has slow 1
+  c "${both[@]}" stop -t 20 slow; logged slow clean
+  c "${both[@]}" start slow; has slow 1; c "${both[@]}" kill slow; has slow 0; ends_with 0 "${both[@]}" down'
+form 'wait, events' empty '
+  with_service test "restart: \"no\", command: [sh, -c, sleep 6; exit 3]"; c "${both[@]}" up -d test
+  user sh -c "timeout 12 \$COMPOSE ${both[*]} events --json >events" >/dev/null 2>&1 &
+  ends_with 3 "${both[@]}" wait test; wait
+  holds "user grep action.:.die.*exitCode.:.3.*service.:.test events" "no die"'
+form 'up --exit-code-from' empty '
+  with_service test "depends_on: { web: { condition: service_healthy } }, command: [sh, -c, echo tried; exit \$CODE]"
+  for code in 3 3 0; do
+    echo CODE=$code | put .env; ends_with $code "${both[@]}" up --exit-code-from test
+    holds "grep tried $out" "the log is missing"
+  done
+  is_off web'
+form 'a verb takes the active profiles of its files' running '
+  with_service extra "command: [serve, extra]"; c "${both[@]}" up -d extra; c --profile tools up -d tool
+  c restart; c logs tool; holds "[ \$(grep -c tool.ran $out) = 1 ]" "the tool has run again"
+  note web; c -f more.yaml down; has extra 0; is_same web'
+form 'run --name --env-from-file --cap-drop' running '
+  use_newest; echo A=b | put copy; c run --rm --no-deps --env-from-file copy web sh -c "echo \$A"; prints b
+  refuses run --rm --no-deps --cap-drop CHOWN web chown 7 /tmp
+  c run -d --rm --no-deps --name once web sleep 8; within 8 "user $tool exec once true" || fail "the name is unknown"'
+form 'run IMAGE with input' running '
+  echo piped | user $tool run --rm -i -v shop_data:/data "$registry/app:1" sh -c "cat >/data/piped" >"$out" 2>"$err"
+  shows db data/piped piped'
+form 'build, push' running '
+  with_build 7; edit "/^  web:/s|build:|image: \"$registry/site:1\", build:|"; c build web; c push web
+  holds "lab run client curl -sf http://$registry/v2/site/tags/list | grep 1" "the registry lacks the image"'
+
 form 'pull, up -d' running '
   note db web; publish 2; c pull; is_same db web; c up -d; shows web release 2; shows db release 2'
 form 'pull, run --rm' running '

@@ -81,6 +81,7 @@ start_lab() {
   peer=$("$root/scripts/docker-peer.sh") || missing "Docker is not available"
   mkdir "$tools"
   cp -r "$peer"/{bin,cli-plugins} "$tools/"
+  cp "$root/.cache/docker-compose/bin/docker-compose" "$tools/bin/" || missing "scripts/conda.sh has not run"
   echo '{}' >"$tools/daemon.json"
   lab run agent1 mkdir -p "$project"
   lab run agent1 env "PATH=$tools/bin:$PATH" bash -c "ln -s /run /var/run
@@ -114,6 +115,8 @@ replicas() { # SERVICE [STACK]
 fail() { echo "$*" >"$work/why"; exit 1; }
 complaint() { grep -v '^ ' "$err" | tail -n 1; }
 read -ra words <<<"$COMPOSE"
+# Debian's Compose lacks some forms, and the newest one cannot build with Debian's Buildx.
+use_newest() { [ $tool = orc ] || words=(docker-compose); }
 try() { user "${words[@]}" "$@" >"$out" 2>"$err"; } # It leaves the output in the files $out and $err.
 c() { try "$@" || fail "\`$*\` ends with $?: $(complaint)"; }
 ends_with() { try "${@:2}"; [ $? = "$1" ] || fail "\`${*:2}\` does not end with $1: $(complaint)"; }

@@ -82,4 +82,7 @@ public sealed record ServiceBuild
     /// The longest time of a build step in milliseconds. 0 means no limit, and null means the default.
     /// </summary>
     public long? TimeoutMs { get; internal set; }
+
+    /// <summary>Returns the build with further SSH agents, which have priority over those of the file.</summary>
+    public ServiceBuild WithSsh(IEnumerable<string> agents) => this with { Ssh = [.. Ssh, .. agents] };
 }

@@ -26,7 +26,8 @@ public static class ContainerSetup
         return options with
         {
             Mounts = [.. spec.Mounts.Concat(Unnamed(spec, image.Config)).Select(m => Mount(replica, m)), .. secrets ?? []],
-            Limits = Limits(replica.Spec), SuppliesZone = true,
+            Limits = Limits(replica.Spec),
+            SuppliesZone = true,
             Input = replica.AwaitsClient && spec.StdinOpen && !spec.Tty ? ContainerInput.UntilDetach : options.Input,
             Gpus = GpuAccess.Of(spec.Gpus, Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin"),
             // Programs of a replica cannot gain privileges, for example by a set-uid bit, unless the compose file

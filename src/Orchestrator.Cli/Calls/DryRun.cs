@@ -39,6 +39,10 @@ internal sealed class DryRun(Session session, CancellationToken stop)
         Result.MergeFrom(answer);
     }
 
+    /// <summary>Adds the same step for each of these services.</summary>
+    public void Add(string action, IEnumerable<string> services, string detail = "") => Result.Steps.Add(
+        services.Select(name => new DryRunStep { Action = action, Kind = "service", Name = name, Detail = detail }));
+
     /// <summary>Prints the steps, and returns the exit code that the real command would have.</summary>
     public int Show()
     {

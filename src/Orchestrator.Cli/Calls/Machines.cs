@@ -16,7 +16,8 @@ internal sealed record Machines(Session Session, IReadOnlyList<Node>? Nodes, IRe
         if (!asksForCluster && !session.IsLaptop)
             return new Machines(session, null, []);
         var answer = await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: stop);
-        var nodes = answer.Nodes.OrderBy(node => node.Hostname, StringComparer.Ordinal).ToLookup(node => node.Answers());
+        var nodes =
+            answer.Nodes.OrderBy(node => node.Hostname, StringComparer.Ordinal).ToLookup(node => node.Answers());
         return new Machines(session, [.. nodes[true]], [.. nodes[false]]);
     }
 

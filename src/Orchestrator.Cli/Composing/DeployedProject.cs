@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Waiting;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -16,8 +17,21 @@ internal sealed record DeployedProject(
 {
     public IEnumerable<Service> Services => Statuses.Select(status => status.Service);
 
-    /// <summary>Reads the stack that the options or the files name, and checks the names of services. One that the
-    /// file has but the cluster lacks is no error.</summary>
+    /// <summary>The services that the command means.</summary>
+    public IReadOnlyList<Service> Chosen { get; init; } = [];
+
+    /// <summary>True if the command means the whole stack, and thus its runs, too.</summary>
+    public bool IsWhole { get; init; }
+
+    /// <summary>The merged files, or null if there are none that can be read.</summary>
+    public ComposeDocument? Files { get; init; }
+
+    /// <summary>The services that no profile of the files has.</summary>
+    public List<Service> Orphans =>
+        Files is null ? [] : [.. Services.Except(Match([.. Files.Services, .. Files.Inactive]))];
+
+    /// <summary>Reads the stack that the options or the files name, and chooses the services as Docker Compose does:
+    /// the named ones, or else those of the files' active profiles. One that the cluster lacks is no error.</summary>
     public static async Task<DeployedProject> ReadAsync(
         Session session, ParseResult parse, ComposeOptions compose, IReadOnlyList<string> names, CancellationToken stop)
     {
@@ -28,10 +42,11 @@ internal sealed record DeployedProject(
             throw new RefusedException($"{error}", ExitCode.Usage);
         if (named.Error is not null)
             session.WarnOnce($"{named.Error}; this directory still means stack {named.Stack}");
-        var deployed = project.Services.Select(service => service.Name).ToList();
-        if (names.Except(deployed).Any())
-            ServiceChoice.Check([.. deployed, .. compose.FindServices(session, parse) ?? []], names);
-        return project;
+        var files = compose.FindDocument(session, parse);
+        ServiceChoice.Check(
+            [.. project.Services.Select(service => service.Name), .. files?.Services ?? [], .. files?.Inactive ?? []],
+            names);
+        return (project with { Files = files }).Choose(names, usesFiles: !compose.NamesOnlyProject(parse));
     }
 
     public static async Task<DeployedProject> ReadAsync(Session session, string stack, CancellationToken stop)
@@ -48,6 +63,15 @@ internal sealed record DeployedProject(
     public List<Service> Find(IReadOnlyCollection<string> names) =>
         [.. Services.Where(service => names.Count == 0 || names.Contains(service.Name))];
 
+    /// <summary>Returns these services, and those that the cluster derives from them.</summary>
+    public List<Service> Match(IReadOnlyCollection<string> written) =>
+        [.. Services.Where(service => DerivedServices.BelongsTo(service.Name, written))];
+
+    /// <summary>Returns the same project, in which a command means only these services.</summary>
+    public DeployedProject Only(IEnumerable<Service> services) => this with { Chosen = [.. services], IsWhole = false };
+
+    public bool IsStep(Service service) => Services.Any(owner => StartSteps.Of(owner.Spec).Contains(service.Name));
+
     public bool HasEnded(Service service) => EndedServices.HasEnded(service, Replicas);
 
     /// <summary>Returns whether the service exists, and is neither stopped nor has ended.</summary>
@@ -59,17 +83,17 @@ internal sealed record DeployedProject(
             .Where(replica => replica.Desired == DesiredState.DesiredRunning).OrderBy(replica => replica.Slot),
     ];
 
-    /// <summary>Stops services, and waits for their end. Each one outlives those that depend on it.</summary>
-    /// <param name="names">Empty means the whole stack with its runs.</param>
-    public async Task StopAsync(Session session, IReadOnlyCollection<string> names, bool isDown, CancellationToken stop)
+    /// <summary>Stops the chosen services, and waits for their end. Each outlives those that depend on it.</summary>
+    public async Task StopAsync(Session session, bool isDown, Ending? how, CancellationToken stop)
     {
-        var groups = ServiceLinks.OrderStops(Find(names).Select(service => service.Spec));
+        var groups = ServiceLinks.OrderStops(Chosen.Select(service => service.Spec));
         foreach (var group in groups)
         {
-            var isRest = names.Count == 0 && group == groups[^1];
+            var isRest = IsWhole && group == groups[^1];
             var request = new SwitchStackRequest
             {
                 Name = Stack, Services = { isRest ? [] : group }, Down = isDown, RequestId = Session.NewRequestId(),
+                Ending = how,
             };
             await session.Api.StopStackAsync(request, cancellationToken: stop);
             await RemovalWait.AwaitEndAsync(session, Stack, stop, isRest ? null : group);
@@ -84,5 +108,14 @@ internal sealed record DeployedProject(
     {
         var starts = change with { Judged = names, AwaitsOnlyStarts = true };
         return new StackWait(session, Stack, starts, null, StackJudge.UsualSettle).RunAsync(stop);
+    }
+
+    // A step has ended long ago, and would run again if it were stopped and started with its service.
+    private DeployedProject Choose(IReadOnlyList<string> names, bool usesFiles)
+    {
+        if (names.Count > 0)
+            return Only(Match(names).Where(service => names.Contains(service.Name) || !IsStep(service)));
+        var chosen = usesFiles && Files is not null ? Match([.. Files.Services]) : [.. Services];
+        return this with { Chosen = chosen, IsWhole = chosen.Count == Statuses.Count };
     }
 }

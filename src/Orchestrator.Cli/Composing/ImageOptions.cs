@@ -24,13 +24,15 @@ internal sealed class ImageOptions
         HiddenFlags.Accept(command, "--quiet-pull", "--quiet-build");
     }
 
+    public bool Pulls(ParseResult parse) => parse.GetValue(_pull) == "always";
+
     /// <returns>The digests of the built images.</returns>
     public async Task<IReadOnlyList<string>> PrepareAsync(
         Session session, ParseResult parse, ComposeResult files, List<string> services, CancellationToken stop)
     {
         if (parse.GetValue(_build) && parse.GetValue(_noBuild))
             throw new RefusedException("--build and --no-build cannot be used together", ExitCode.Usage);
-        if (parse.GetValue(_pull) == "always")
+        if (Pulls(parse))
             PullCommand.Check(session, files, await PullCommand.PullAsync(session, files, services, false, stop));
         if (parse.GetValue(_noBuild))
             return [];

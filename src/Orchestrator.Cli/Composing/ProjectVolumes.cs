@@ -17,8 +17,11 @@ internal sealed class ProjectVolumes(DeployedProject project, IReadOnlyList<Serv
     /// <summary>False means only anonymous volumes.</summary>
     public bool WithNamed { get; init; }
 
-    /// <summary>True if all services stop, so that all declared volumes go.</summary>
-    public bool IsWhole { get; init; }
+    /// <summary>True if the mounts of the file's active services count, also of those that are not deployed.</summary>
+    public bool WithAllOfFile { get; init; }
+
+    /// <summary>True if declared volumes go even if no service mounts them.</summary>
+    public bool WithUnmounted { get; init; }
 
     private IEnumerable<MountSpec> AllMounts => MountsOf(project.Services);
 
@@ -57,10 +60,11 @@ internal sealed class ProjectVolumes(DeployedProject project, IReadOnlyList<Serv
 
     private List<string> FindDeclared()
     {
-        var mounted = NamesOf(MountsOf(owners));
+        var ofFile = WithAllOfFile ? File?.Services.SelectMany(service => service.Container.Mounts) : null;
+        var mounted = NamesOf([.. MountsOf(owners), .. ofFile ?? []]);
         var written = File?.Volumes.Where(volume => volume.ExternalName.Length == 0)
             .Select(volume => volume.Id.Length > 0 ? volume.Id : $"{project.Stack}_{volume.Name}").ToList() ?? mounted;
-        return IsWhole ? written : [.. written.Intersect(mounted)];
+        return WithUnmounted ? written : [.. written.Intersect(mounted)];
     }
 
     // The file and the deployed stack may disagree, and either one protects a volume.
@@ -68,8 +72,11 @@ internal sealed class ProjectVolumes(DeployedProject project, IReadOnlyList<Serv
     [
         .. File?.Volumes.Select(volume => volume.ExternalName) ?? [],
         .. NamesOf(AllMounts.Where(mount => mount.External || mount.DriverOptions.Count > 0)),
-        .. IsWhole ? [] : NamesOf(MountsOf(project.Services.Except(owners))),
+        .. NamesOf(MountsOf(project.Services.Except(owners).Where(other => !WithAllOfFile || !HasLeft(other)))),
     ];
+
+    // A job of an inactive profile that has ended must not keep the data of the active services.
+    private bool HasLeft(Service service) => project.Chosen.Contains(service) || !project.IsActive(service.Name);
 
     private List<string> NamesOf(IEnumerable<MountSpec> mounts) =>
         [.. mounts.Select(mount => VolumeNames.Of(project.Stack, mount)).OfType<string>()];

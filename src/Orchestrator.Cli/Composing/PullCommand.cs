@@ -19,13 +19,15 @@ internal static class PullCommand
         var withNeeded = Flag.Switch("--include-deps", "also pull the dependencies of these services");
         var tolerant = Flag.Switch("--ignore-pull-failures", "end with 0 even if a tag cannot be looked up");
         var unbuilt = Flag.Switch("--ignore-buildable", "leave out the services with build:");
+        var policy = Flag.Text("--policy", "missing|always", "with missing: keep the digests that are known [always]");
+        policy.AcceptOnlyFromAmong("missing", "always");
         var command = new Command("pull", "Look up the tags, so that the next `up` or `run` takes their new images")
         {
-            services, quiet, withNeeded, tolerant, unbuilt,
+            services, quiet, withNeeded, tolerant, unbuilt, policy,
         };
         compose.AddTo(command);
         HiddenFlags.Accept(command, "--parallel", "--no-parallel");
-        return shell.On(command, async (session, parse, stop) =>
+        (ComposeResult Files, List<string> Services) Choose(Session session, ParseResult parse)
         {
             var named = parse.GetValue(services) ?? [];
             var files = compose.Read(session, parse, services: named);
@@ -33,7 +35,17 @@ internal static class PullCommand
             var chosen = named is [] ? files.Spec!.Services.Select(service => service.Name)
                 : ServiceLinks.Close(files.Spec!.Services, named, parse.GetValue(withNeeded));
             var skipped = files.Builds.Where(_ => parse.GetValue(unbuilt)).Select(build => build.Service);
-            var answer = await PullAsync(session, files, [.. chosen.Except(skipped)], onlyMissing: false, stop);
+            return (files, [.. chosen.Except(skipped)]);
+        }
+        Task ListAsync(DryRun dryRun, ParseResult parse)
+        {
+            dryRun.Add("pull", Choose(dryRun.Session, parse).Services);
+            return Task.CompletedTask;
+        }
+        return shell.OnDestructive(command, ListAsync, async (session, parse, stop) =>
+        {
+            var (files, chosen) = Choose(session, parse);
+            var answer = await PullAsync(session, files, chosen, parse.GetValue(policy) == "missing", stop);
             if (session.Json)
                 session.Out.Write(JsonOutput.Text(JsonOutput.Of(answer)));
             foreach (var pull in answer.Services.Where(each => each.Problem.Length == 0 && !parse.GetValue(quiet)))

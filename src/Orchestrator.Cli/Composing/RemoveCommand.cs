@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Composing;
 internal sealed class RemoveCommand
 {
     private readonly ConsentOptions _consent = new ConsentOptions();
-    private readonly Argument<string[]> _services = ServiceChoice.Argument("only these services [all]");
+    private readonly Argument<string[]> _services = ServiceChoice.Argument("only these services [those of the files]");
     private readonly Option<bool> _force = Flag.Switch("--force", "do not ask before services are removed", "-f");
     private readonly Option<bool> _stops = Flag.Switch("--stop", "stop the services first", "-s");
     private readonly Option<bool> _volumes = Flag.Switch("--volumes", "put anonymous volumes into the trash", "-v");
@@ -38,8 +38,9 @@ internal sealed class RemoveCommand
             session.Error.WriteLine("no service is stopped");
             return ExitCode.Done;
         }
+        var names = string.Join(", ", plan.Removed.Select(service => service.Name));
         if (!parse.GetValue(_force))
-            await ConsentOptions.ConfirmAsync(session, $"Remove {string.Join(", ", plan.Stopped)}?", stop);
+            await ConsentOptions.ConfirmAsync(session, $"Remove {names}?", stop);
         return await plan.RunAsync(session, parse, _consent, stop);
     }
 
@@ -47,13 +48,12 @@ internal sealed class RemoveCommand
     {
         var names = parse.GetValue(_services) ?? [];
         var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), names, stop);
-        var removed = project.Find(names).FindAll(service => parse.GetValue(_stops) || !project.IsActive(service.Name));
+        var removed = project.Chosen.Where(each => parse.GetValue(_stops) || !project.IsActive(each.Name)).ToList();
         // A service that runs waits for its job again whenever it gets a new replica.
         var staying = project.Services.Except(removed).SelectMany(service => service.Spec.DependsOn).ToList();
         removed.RemoveAll(service => names is [] && staying.Exists(needed => needed.Service == service.Name));
-        return removed.Count == 0 ? null : new Teardown(project)
+        return removed.Count == 0 ? null : Teardown.Of(project, removed) with
         {
-            Stopped = removed.ConvertAll(service => service.Name), Removed = removed,
             Volumes = parse.GetValue(_volumes)
                 ? await new ProjectVolumes(project, removed).FindAsync(session, stop) : [],
         };

@@ -11,7 +11,7 @@ using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Composing;
 
-/// <summary>Implements <c>orc compose exec</c>, <c>cp</c> and <c>top</c>.</summary>
+/// <summary>Implements <c>orc compose exec</c>, <c>cp</c>, <c>top</c> and <c>port</c>.</summary>
 internal static class ReplicaCommands
 {
     public static Command Exec(Shell shell)
@@ -23,9 +23,6 @@ internal static class ReplicaCommands
         return shell.On(command, async (session, parse, stop) =>
         {
             var start = options.ReadAsCompose(parse, session.Streams);
-            if (start.Detach)
-                throw new RefusedException(
-                    "--detach: a command ends with its connection; use `orc compose run -d`", ExitCode.Usage);
             var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), [start.Replica], stop);
             // The servers choose a replica that answers, and wake a service that sleeps.
             start.Replica = FindService(project, start.Replica).Id
@@ -40,9 +37,10 @@ internal static class ReplicaCommands
         var target = new Argument<string>("TARGET") { Description = "local path, SERVICE:PATH, or - for a tar" };
         var (index, archive) = (Index(), Flag.Switch("--archive", "keep owners", "-a"));
         var follow = Flag.Switch("--follow-link", "follow symbolic links in SOURCE", "-L");
+        var all = Flag.Switch("--all", "include the runs of the service");
         var command = new Command("cp", "Copy files between this machine and a service")
         {
-            source, target, index, archive, follow,
+            source, target, index, archive, follow, all,
         };
         return shell.On(command, async (session, parse, stop) =>
         {
@@ -51,7 +49,9 @@ internal static class ReplicaCommands
             if (new[] { from.Container, to.Container }.OfType<string>().ToList() is not [var name])
                 throw new RefusedException("exactly one of SOURCE and TARGET must be SERVICE:PATH", ExitCode.Usage);
             var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), [name], stop);
-            var replicas = FindRunning(project, name, parse.GetValue(index));
+            var runs = project.Replicas.Where(replica => parse.GetValue(all) && replica.State() == ReplicaState.Running
+                && replica.Service.StartsWith($"{name}@", StringComparison.Ordinal));
+            var replicas = FindRunning(project, name, parse.GetValue(index), runs);
             var flow = new CopyFlow(session, parse.GetValue(archive), parse.GetValue(follow), withReplicas: true);
             session.UseClusterAsEngine();
             await (from.Container is not null ? flow.OutAsync(replicas[0].Id, from.Path, to.Path, stop)
@@ -70,7 +70,7 @@ internal static class ReplicaCommands
             var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), names, stop);
             var all = new JsonObject();
             session.UseClusterAsEngine();
-            foreach (var replica in project.Find(names).SelectMany(project.RunningOf))
+            foreach (var replica in (names is [] ? project.Services : project.Chosen).SelectMany(project.RunningOf))
             {
                 var answer = await session.Containers.TopAsync(
                     new LocalName { Name = replica.Id }, cancellationToken: stop);
@@ -83,14 +83,42 @@ internal static class ReplicaCommands
         });
     }
 
-    private static Option<long?> Index() => Flag.Number("--index", "the number of the replica");
+    public static Command Port(Shell shell)
+    {
+        var (service, port) = (new Argument<string>("SERVICE"), new Argument<int>("PORT"));
+        (service.Description, port.Description) = ("a service", "the port of its containers");
+        var (index, protocol) = (Index(), Flag.Text("--protocol", "tcp|udp", "the protocol of the port [tcp]"));
+        var command = new Command("port", "Print the address of a published port") { service, port, index, protocol };
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var name = parse.GetRequiredValue(service);
+            var wanted = $"{parse.GetValue(port)}/{parse.GetValue(protocol)?.ToLowerInvariant() ?? "tcp"}";
+            var project = await DeployedProject.ReadAsync(session, parse, new ComposeOptions(), [name], stop);
+            var replica = FindRunning(project, name, parse.GetValue(index), [])[0];
+            var found = FindService(project, name).Spec.Ports
+                .FirstOrDefault(each => each.Published > 0 && ContainerWords.Target(each) == wanted)
+                ?? throw new RefusedException($"service {name} publishes no port {wanted}");
+            // Scripts connect to this address, and 0.0.0.0 would mean their own machine.
+            var nodes = await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: stop);
+            var host = found.HostIp is not ("" or "0.0.0.0" or "::") ? found.HostIp
+                : nodes.Nodes.FirstOrDefault(node => node.Id == replica.NodeId)?.Description?.Address
+                ?? throw NotRunning(name);
+            session.Out.WriteLine(
+                $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{found.Published}");
+            return ExitCode.Done;
+        });
+    }
+
+    public static Option<long?> Index() => Flag.Number("--index", "the number of the replica");
 
     private static Service FindService(DeployedProject project, string name) =>
         project.Find([name]) is [{ Stopped: false } service] ? service : throw NotRunning(name);
 
-    private static List<Replica> FindRunning(DeployedProject project, string name, long? slot) =>
-        project.RunningOf(FindService(project, name)).FindAll(replica => replica.Slot == (slot ?? replica.Slot))
-            is [_, ..] found ? found : throw NotRunning(name);
+    private static List<Replica> FindRunning(
+        DeployedProject project, string name, long? slot, IEnumerable<Replica> runs) =>
+        project.Find([name]).SelectMany(project.RunningOf).Concat(runs)
+            .Where(replica => replica.Slot == (slot ?? replica.Slot)).ToList() is [_, ..] found ? found
+                : throw NotRunning(name);
 
     private static RefusedException NotRunning(string name) =>
         new RefusedException($"service {name} is not running; `orc compose ps -a` shows its state");
@@ -106,6 +134,6 @@ internal static class ReplicaCommands
         var kept = container.Mounts.Where(mount => mount.Type != MountType.Tmpfs).Select(mount => mount.Target)
             .Concat(container.UnnamedVolumes).Select(DataPaths.Normalize);
         if (!kept.Any(volume => DataPaths.IsWithin(DataPaths.Normalize($"/{path}"), volume)))
-            session.Note($"{path} is in no volume, so a restart of service {replicas[0].Service} loses the copy");
+            session.Note($"{path} is in no volume, so an update of service {replicas[0].Service} loses the copy");
     }
 }

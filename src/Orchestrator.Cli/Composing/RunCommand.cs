@@ -15,6 +15,7 @@ internal sealed class RunCommand
     private readonly RunOptions _settings = new RunOptions();
     private readonly ImageOptions _images = new ImageOptions();
     private readonly ConsentOptions _consent = new ConsentOptions();
+    private readonly OrphanOption _orphans = new OrphanOption();
     private readonly Option<bool> _remove = Flag.Switch("--rm", "remove the record and the log of the run at its end");
     private readonly Option<bool> _detach = Flag.Switch("--detach", "print the name of the run, and return", "-d");
     private readonly Option<bool> _alone = Flag.Switch("--no-deps", "start no missing dependencies");
@@ -26,12 +27,13 @@ internal sealed class RunCommand
         var run = new RunCommand();
         var command = new Command("run", "Run a service of the file once, and return its exit code")
         {
-            run._remove, run._detach, run._alone, run._noTty, run._input,
+            run._remove, run._detach, run._alone, run._noTty, run._input, run._orphans.Switch,
         };
         run._settings.AddTo(command);
         run._images.AddTo(command);
         run._consent.AddTo(command);
-        HiddenFlags.Accept(command, "--tty -t", "--name=", "--use-aliases", "--remove-orphans", "--quiet -q");
+        HiddenFlags.Accept(command, "--tty -t", "--quiet -q");
+        HiddenFlags.Refuse(command, "a run gets no traffic; use `orc compose up -d SERVICE`", "--use-aliases");
         HiddenFlags.Refuse(
             command, "a run publishes no ports; start it with -d, and use `orc port-forward`", "--publish -p=",
             "--service-ports -P");
@@ -43,9 +45,14 @@ internal sealed class RunCommand
         var (name, progress) = (_settings.ServiceOf(parse), session.ForProgress());
         var files = _compose.Read(session, parse, services: [name]);
         ServiceChoice.Check(files, [name]);
-        var (container, streams) = (_settings.Read(parse, files.Spec!), ReadStreams(session, parse));
+        if (files.OnlyScheduled.Contains(name))
+            throw new RefusedException(
+                $"job {name} has `manual: false`, so only its schedule starts it", ExitCode.Usage);
+        var (container, streams) = (_settings.Read(parse, files), ReadStreams(session, parse));
         (container.Tty, container.StdinOpen) = (streams?.Tty == true, streams?.Interactive == true);
         var project = await DeployedProject.ReadAsync(session, files.Spec!.Name, stop);
+        if (_orphans.Find(parse, project with { Files = files.Document }) is [_, ..] orphans)
+            await Teardown.Of(project, orphans).RunAsync(progress, parse, _consent, stop);
         var needs = new RunDependencies(project, files.Spec, name, withDependencies: !parse.GetValue(_alone));
         var built = await _images.PrepareAsync(progress, parse, files, [name, .. needs.Missing], stop);
         var apply = new ProjectApply(progress, parse, _consent, files);

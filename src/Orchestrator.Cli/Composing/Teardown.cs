@@ -11,10 +11,10 @@ namespace Orchestrator.Cli.Composing;
 
 /// <summary>Lists the objects that <c>down</c> or <c>rm</c> stops and removes. All rights and consents are checked
 /// before anything stops.</summary>
+/// <param name="Project">Its chosen services stop.</param>
 internal sealed record Teardown(DeployedProject Project)
 {
-    /// <summary>The names of the services that stop. Empty means all.</summary>
-    public required IReadOnlyList<string> Stopped { get; init; }
+    public Ending? Ending { get; init; }
 
     /// <summary>True if the stopped services also free their ports.</summary>
     public bool IsDown { get; init; }
@@ -23,10 +23,13 @@ internal sealed record Teardown(DeployedProject Project)
 
     public IReadOnlyList<ClusterVolume> Volumes { get; init; } = [];
 
+    /// <summary>Returns the plan that removes these services, and stops nothing else.</summary>
+    public static Teardown Of(DeployedProject project, List<Service> removed) =>
+        new Teardown(project.Only(removed)) { Removed = removed };
+
     public async Task ListAsync(DryRun dryRun)
     {
-        foreach (var service in Project.Find(Stopped).Where(each => IsDown ? !each.Down : !each.Stopped))
-            dryRun.Result.Steps.Add(new DryRunStep { Action = "stop", Kind = "service", Name = service.Id });
+        dryRun.Add("stop", Project.Chosen.Where(each => IsDown ? !each.Down : !each.Stopped).Select(each => each.Id));
         await CheckRightsAsync(dryRun.Session, dryRun.Stop);
         foreach (var service in Removed)
             dryRun.Result.AddRemoval("service", service.Id);
@@ -39,7 +42,7 @@ internal sealed record Teardown(DeployedProject Project)
         await CheckRightsAsync(session, stop);
         if (Volumes.Count > 0)
             await consent.PassAsync(session, parse, await WeighAsync(session, stop), stop);
-        await Project.StopAsync(session, Stopped, IsDown, stop);
+        await Project.StopAsync(session, IsDown, Ending, stop);
         foreach (var service in Removed)
         {
             await session.Api.RemoveServiceAsync(RequestFor(service), cancellationToken: stop);
@@ -54,7 +57,7 @@ internal sealed record Teardown(DeployedProject Project)
         }
         if (Volumes.Count > 0)
             session.Note("`orc volume replaced` has the files of these volumes for a day");
-        if (Volumes.Count > 0 && IsDown && Stopped is [])
+        if (Volumes.Count > 0 && IsDown && Project.IsWhole)
             session.Note($"the stack stays listed with its history; `orc stack rm {Project.Stack}` removes it");
         return ExitCode.Done;
     }

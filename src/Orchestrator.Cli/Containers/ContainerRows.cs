@@ -22,7 +22,8 @@ internal static class ContainerRows
     public static RowFacts FactsOf(LocalContainer container, bool isWhole)
     {
         var (spec, mounts) = (container.Spec.Container, container.Mounts);
-        var sources = mounts.Select(mount => mount.Name.Length > 0 ? mount.Name : mount.Source).ToList();
+        var sources = mounts.Select(mount => mount.Name.Length > 0 ? mount.Name : mount.Source)
+            .Where(source => source.Length > 0).ToList();
         var fields = new JsonObject
         {
             ["Command"] = CommandOf(container, isWhole), ["CreatedAt"] = TimeOf(container.CreatedMs),

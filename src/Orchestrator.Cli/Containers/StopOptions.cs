@@ -17,7 +17,9 @@ internal sealed class StopOptions
         command.Add(_signal);
     }
 
-    public bool IsSet(ParseResult parse) => parse.GetValue(_timeout) is not null || parse.GetValue(_signal) is not null;
+    public bool HasSignal(ParseResult parse) => parse.GetValue(_signal) is not null;
+
+    public long? SecondsOf(ParseResult parse) => parse.GetValue(_timeout);
 
     public StopLocalRequest Read(ParseResult parse, string name)
     {

@@ -63,9 +63,9 @@ internal static class InspectCommand
         Session session, string name, CancellationToken stop)
     {
         var known = await ServiceNames.ReadAsync(session, stop);
-        return name.Length > 0 && known.TryFind(name) is null && !known.IsService(name)
-            && await FindReplicaAsync(session, await ServiceNames.CompleteAsync(session, name, stop), stop) is { } replica
-                ? [replica] : await InspectAsync(session, known.Find(name), stop);
+        var replica = name.Length == 0 || known.TryFind(name) is not null || known.IsService(name) ? null
+            : await FindReplicaAsync(session, await ServiceNames.CompleteAsync(session, name, stop), stop);
+        return replica is not null ? [replica] : await InspectAsync(session, known.Find(name), stop);
     }
 
     // This machine's answer stands if the cluster cannot be asked.
@@ -87,10 +87,14 @@ internal static class InspectCommand
         try
         {
             var why = await session.Api.WhyReplicaAsync(new WhyReplicaRequest { Replica = name }, null, null, stop);
-            var request = new ListReplicasRequest { Stack = why.Replica.Stack, Service = why.Replica.ServiceId, All = true };
+            var request = new ListReplicasRequest
+            {
+                Stack = why.Replica.Stack, Service = why.Replica.ServiceId, All = true,
+            };
             var listed = await ListedReplicas.GetAsync(session, request, stop);
             var replica = listed.Replicas.FirstOrDefault(each => each.Id == why.Replica.Id, why.Replica);
-            var json = DockerJson.Of(ReplicaContainers.Of(replica, listed.Services.GetValueOrDefault(replica.ServiceId)));
+            var json =
+                DockerJson.Of(ReplicaContainers.Of(replica, listed.Services.GetValueOrDefault(replica.ServiceId)));
             json["Node"] = listed.Hostnames.GetValueOrDefault(replica.NodeId, "");
             return json;
         }

@@ -27,12 +27,13 @@ internal static class RestartCommand
         {
             var scopes = (parse.GetValue(names) ?? []).DefaultIfEmpty("")
                 .ToLookup(name => NameScope.MeansCluster(session, name) && !IsOfDocker(session, name));
-            if (scopes[true].Any() && stopping.IsSet(parse))
+            if (scopes[true].Any() && stopping.HasSignal(parse))
                 throw new RefusedException(
-                    "--time and --signal work only for containers of this machine; a service has stop_grace_period "
-                    + "and stop_signal in its file", ExitCode.Usage);
+                    "--signal works only for containers of this machine; a service has stop_signal in its file",
+                    ExitCode.Usage);
             var exitCode = !scopes[true].Any() ? ExitCode.Done
-                : await RestartServicesAsync(session, parse, scopes[true], !parse.GetValue(detach), cancellation);
+                : await RestartServicesAsync(
+                    session, parse, scopes[true], stopping.SecondsOf(parse), !parse.GetValue(detach), cancellation);
             foreach (var name in scopes[false])
                 exitCode = Math.Max(
                     exitCode, await RestartContainerAsync(session, stopping.Read(parse, name), cancellation));
@@ -69,11 +70,14 @@ internal static class RestartCommand
     }
 
     private static async Task<int> RestartServicesAsync(
-        Session session, ParseResult parse, IEnumerable<string> names, bool waits, CancellationToken cancellation)
+        Session session, ParseResult parse, IEnumerable<string> names, long? seconds, bool waits,
+        CancellationToken cancellation)
     {
         var known = await ServiceNames.ReadAsync(session, cancellation);
         var services = names.Select(known.Find).SelectMany(ChooseServices).DistinctBy(service => service.Id).ToList();
-        var revision = await new ServiceRestarts(session, parse, null).RunAsync(services, cancellation);
+        var ending = await StopTime.ReadAsync(session, seconds, keepsFiles: false, cancellation);
+        var restarts = new ServiceRestarts(session, parse, null) { Ending = ending };
+        var revision = await restarts.RunAsync(services, cancellation);
         return await ServiceWaits.RunAsync(
             waits ? services : [], revision,
             (stack, change) => new StackWait(session, stack, change, null, StackJudge.UsualSettle)

@@ -100,7 +100,8 @@ internal static class CommandTree
             return ExitCode.Done;
         }
         HelpText.HideRawDefaults(command);
-        var exitCode = parse.Invoke(new InvocationConfiguration { Output = shell.Streams.Out });
+        var exitCode = parse.Invoke(
+            new InvocationConfiguration { Output = shell.Streams.Out, EnableDefaultExceptionHandler = false });
         shell.Streams.Out.Write(HelpText.WriteExamples(Path(parse)["orc".Length..].Trim()));
         return exitCode;
     }

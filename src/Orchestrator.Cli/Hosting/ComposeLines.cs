@@ -10,15 +10,18 @@ internal static partial class ComposeLines
     private static readonly string[] ProjectFlags =
         ["-f", "--file", "-p", "--project-name", "--profile", "--env-file", "--project-directory"];
 
-    /// <summary>Moves the flags of the project behind <c>up</c>, <c>down</c>, <c>apply</c> and <c>plan</c>.</summary>
+    private static readonly string[] OtherFlags = ["--context", "-o", "--output", "--ansi", "--parallel", "--progress"];
+
+    /// <summary>Moves the flags of the project behind <c>up</c>, <c>down</c>, <c>apply</c> and <c>plan</c>, and
+    /// <c>--dry-run</c> behind each verb of Compose.</summary>
     public static string[] Reorder(string[] words)
     {
-        var verb = 0;
-        while (verb < words.Length && words[verb].Split('=')[0] is var flag
-            && (flag == "--context" || ProjectFlags.Contains(flag)))
-            verb += flag == words[verb] ? 2 : 1;
-        return words.ElementAtOrDefault(verb) is "up" or "down" or "apply" or "plan"
-            ? [words[verb], .. words[..verb], .. words[(verb + 1)..]] : words;
+        var first = SkipFlags(words, 0);
+        if (words.ElementAtOrDefault(first) is "up" or "down" or "apply" or "plan")
+            return [words[first], .. words[..first], .. words[(first + 1)..]];
+        var verb = SkipFlags(words, first + 1);
+        return words.ElementAtOrDefault(first) != "compose" || verb >= words.Length ? words
+            : [.. words[..(verb + 1)].OrderBy(word => word.Split('=')[0] == "--dry-run"), .. words[(verb + 1)..]];
     }
 
     /// <summary>Returns the line with <c>compose</c> in it, if that is valid and fits the project's files.</summary>
@@ -38,7 +41,7 @@ internal static partial class ComposeLines
             .SelectMany(argument => (parse.GetResult(argument)?.Tokens ?? [])
                 .Take(argument.CaptureRemainingTokens ? 1 : int.MaxValue));
         return new ComposeOptions().FindServices(session, parse) is { } known
-            && named.All(token => known.Contains(token.Value))
+            && named.All(token => known.Contains(token.Value.Split('=')[0]))
                 ? ("to do that in this project", $"orc compose {string.Join(' ', words.Select(Show))}") : null;
     }
 
@@ -47,11 +50,18 @@ internal static partial class ComposeLines
     {
         "watch" => "the nodes do not see this machine's files; repeat `orc compose up -d --build` after an edit",
         "pause" or "unpause" => "the cluster would take a paused replica for a failed one; use `stop` and `start`",
-        "kill" => "the cluster would replace a killed replica; use `orc compose stop` or `restart`",
+        "publish" => "the cluster takes files from you or from Git, and not from a registry; use `orc git add`",
         "attach" => "the replicas of a service come and go; use `orc compose logs -f` or `exec`",
         "commit" or "export" => "the own files of a replica do not last; use `orc compose build` or `cp`",
         _ => null,
     };
+
+    private static int SkipFlags(string[] words, int place)
+    {
+        while (place < words.Length && words[place] is ['-', _, ..] flag)
+            place += ProjectFlags.Contains(flag) || OtherFlags.Contains(flag) ? 2 : 1;
+        return place;
+    }
 
     // Messages end up in logs, so a value that looks like a password is left out.
     private static string Show(string word)

@@ -20,7 +20,7 @@ internal static class OtherWords
                 ("to change a service, edit its file and run", "orc apply"),
                 ("to replace its replicas, which also spreads them anew", "orc restart SERVICE"),
             ],
-            ("", "get") => [Look, ("to get the file of a stack", "orc stack export STACK")],
+            ("" or "stack", "get") => [Look, ("to get the file of a stack", "orc stack export STACK")],
             ("" or "compose" or "stack", "down" or "destroy" or "delete" or "remove") => [Remove, Stop],
             ("" or "compose" or "stack", "ls" or "list" or "get" or "info" or "services" or "status") => [Look],
             ("compose" or "stack" or "service", "logs" or "exec" or "restart" or "scale" or "rollback" or "events") =>

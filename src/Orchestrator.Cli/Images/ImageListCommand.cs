@@ -31,7 +31,8 @@ internal static class ImageListCommand
             command.Aliases.Add("list");
         HiddenFlags.Refuse(command, "a machine keeps one platform of an image; use `orc image inspect`", "--tree");
         return shell.OnList(command, async (session, parse, cancellation) =>
-            await ShowAsync(await Machines.FindAsync(session, false, cancellation), parse.GetValue(name), cancellation));
+            await ShowAsync(
+                await Machines.FindAsync(session, false, cancellation), parse.GetValue(name), cancellation));
     }
 
     public static async Task<int> ShowAsync(Machines machines, string? name, CancellationToken stop)
@@ -93,7 +94,8 @@ internal static class ImageListCommand
 
     private static Table Table(List<(string? Hostname, LocalImage Image)> images, bool hasNodes, bool isWhole)
     {
-        var table = new Table(["REPOSITORY", "TAG", "DIGEST", "CREATED", "SIZE", .. hasNodes ? ["NODE"] : (string[])[]]);
+        var table =
+            new Table(["REPOSITORY", "TAG", "DIGEST", "CREATED", "SIZE", .. hasNodes ? ["NODE"] : (string[])[]]);
         foreach (var (hostname, image) in images)
             foreach (var name in NamesOf(image))
             {

@@ -5,7 +5,7 @@ using Orchestrator.Cli.Calls;
 
 namespace Orchestrator.Cli.Options;
 
-/// <summary>Gives <c>--dry-run</c> to the commands that remove, prune or restore.</summary>
+/// <summary>Gives <c>--dry-run</c> to the commands that stop, remove, prune or restore.</summary>
 internal static class DryRunOption
 {
     private const string Name = "--dry-run";

@@ -10,8 +10,7 @@ internal sealed class ExecOptionSet(string where)
     private readonly Option<bool> _tty = Flag.Switch("--tty", "allocate a terminal", "-t");
     private readonly Option<bool> _noTty =
         Flag.Switch("--no-tty", "forward standard input, and allocate no terminal", "-T", "--no-TTY");
-    private readonly Option<bool> _detach =
-        Flag.Switch("--detach", "do not wait for the command (only for containers of this machine)", "-d");
+    private readonly Option<bool> _detach = Flag.Switch("--detach", "do not wait for the command", "-d");
     private readonly Option<string?> _user = Flag.Text("--user", "USER[:GROUP]", "run as this user", "-u");
     private readonly Option<string?> _directory = Flag.Text("--workdir", "DIR", "run in this directory", "-w");
     private readonly Option<string[]> _environment = Flag.Many(
@@ -44,7 +43,8 @@ internal sealed class ExecOptionSet(string where)
     public ExecStart ReadAsCompose(ParseResult parse, Streams streams)
     {
         var start = Read(parse);
-        start.Interactive = parse.GetResult(_interactive) is not { Implicit: false } || parse.GetValue(_interactive);
+        start.Interactive = !start.Detach
+            && (parse.GetResult(_interactive) is not { Implicit: false } || parse.GetValue(_interactive));
         start.Tty = !parse.GetValue(_noTty) && start.Interactive && streams.IsPersonal
             && (start.Tty || parse.GetResult(_tty) is not { Implicit: false });
         return start;

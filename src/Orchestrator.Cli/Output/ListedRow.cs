@@ -40,7 +40,8 @@ internal sealed class ListedRow
     private static bool Fits(string filter, string wanted, string value) => filter switch
     {
         "name" => IsFound(wanted, value),
-        "id" => value.StartsWith(wanted, StringComparison.Ordinal) || (value.Length > 0 && value == Text.ShortId(wanted)),
+        "id" => value.StartsWith(wanted, StringComparison.Ordinal)
+            || (value.Length > 0 && value == Text.ShortId(wanted)),
         _ => value.Equals(wanted, StringComparison.OrdinalIgnoreCase),
     };
 
@@ -58,7 +59,8 @@ internal sealed class ListedRow
 
     private IEnumerable<string> Require(string filter) => Find(filter) ?? (filter == "name" ? [Cells[0]]
         : throw new RefusedException(
-            $"--filter {filter}: this list has " + string.Join(", ", Fields.Select(field => field.Key.ToLowerInvariant())
+            $"--filter {filter}: this list has "
+                + string.Join(", ", Fields.Select(field => field.Key.ToLowerInvariant())
                 .Union(_facts?.Searched.Keys.AsEnumerable() ?? []).Order(StringComparer.Ordinal)),
             ExitCode.Usage));
 

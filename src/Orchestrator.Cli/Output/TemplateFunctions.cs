@@ -56,7 +56,8 @@ internal static partial class TemplateFunctions
         (value as JsonArray)?.Count ?? (value as JsonObject)?.Count ?? (value is null ? 0 : Print(value).Length);
 
     // A missing key of a map, such as a label, is empty.
-    private static JsonNode? Index(JsonNode? parent, JsonNode? key) => TryFind(parent, Print(key), out var child) ? child
+    private static JsonNode? Index(JsonNode? parent, JsonNode? key) =>
+        TryFind(parent, Print(key), out var child) ? child
         : parent is JsonObject ? "" : throw new RefusedException($"--format: index finds no {Print(key)}");
 
     private static string Fill(string format, Queue<JsonNode?> values) => Verb().Replace(format, verb =>

@@ -58,7 +58,8 @@ internal sealed partial record TemplateScope(JsonNode? Dot, IEnumerable<string> 
         {
             case '(':
                 var inner = ReadPipeline(words);
-                return words.TryDequeue(out var end) ? Follow(inner, end[1..]) : throw Template.Refuse("a ) is missing");
+                return words.TryDequeue(out var end) ? Follow(inner, end[1..])
+                    : throw Template.Refuse("a ) is missing");
             case '.':
                 return Follow(Dot, word);
             case '$':

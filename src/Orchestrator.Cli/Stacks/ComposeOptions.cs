@@ -83,7 +83,24 @@ internal sealed class ComposeOptions
 
     /// <summary>Returns the names of the services in all profiles, or null if the files cannot be read.</summary>
     public List<string>? FindServices(Session session, ParseResult? parse) =>
-        TryRead(() => ComposeLoader.FindServices(RequestOf(session, parse)));
+        FindDocument(session, parse) is { } files ? [.. files.Services, .. files.Inactive] : null;
+
+    /// <summary>Merges the files without reading their values. Returns null if that fails.</summary>
+    public ComposeDocument? FindDocument(Session session, ParseResult? parse) =>
+        TryRead(() => ComposeLoader.Merge(RequestOf(session, parse)).Document);
+
+    /// <inheritdoc cref="ComposeLoader.Merge"/>
+    /// <exception cref="RefusedException">The files are invalid.</exception>
+    public ComposeDocument Merge(Session session, ParseResult parse, IReadOnlyList<string> services, bool isLiteral)
+    {
+        var (files, errors) = ComposeLoader.Merge(RequestOf(session, parse) with { Services = services }, isLiteral);
+        return errors.Count == 0 && files is not null ? files
+            : throw new RefusedException(Words(errors), ExitCode.Usage);
+    }
+
+    /// <summary>Returns true for <c>-p</c> without <c>-f</c>, with which Docker Compose reads no file.</summary>
+    public bool NamesOnlyProject(ParseResult parse) =>
+        ValuesOf(parse, _name) is [_, ..] && ValuesOf(parse, _files) is [];
 
     /// <summary>Returns false if only <c>-p</c> names the project.</summary>
     public bool HasFiles(Session session, ParseResult parse) => ComposeLoader.HasFiles(RequestOf(session, parse));

@@ -23,14 +23,9 @@ internal static class ExecCommand
                 start.Replica = container.Id;
                 return await new ExecStream(session, start, stop => session.Containers.Exec(cancellationToken: stop)).RunAsync(cancellation);
             }
-            if (start.Detach)
-                throw new RefusedException(
-                    "--detach works only for containers of this machine, and this machine has no container "
-                    + $"{start.Replica}; leave --detach out",
-                    ExitCode.Usage);
             try
             {
-                if (!options.ChoosesStreams(parse) && session.Streams.IsPersonal)
+                if (!start.Detach && !options.ChoosesStreams(parse) && session.Streams.IsPersonal)
                     start.Interactive = start.Tty = true;
                 start.Replica = await ServiceNames.CompleteAsync(session, start.Replica, cancellation);
                 return await new ExecStream(session, start, stop => session.Api.Exec(cancellationToken: stop)).RunAsync(cancellation);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Stacks;
@@ -22,22 +23,27 @@ internal static class PlanCommand
             var preview = previews.Read(parse);
             var files = PreviewFlags.Convert(
                 session, compose.Read(session, parse, preview, services.Named(parse)), preview, builds: null);
-            var spec = files.Spec!;
-            var project = new OfferedProject(files);
-            var request = new PlanStackRequest
-            {
-                Files = project.Offer, Scope = services.ReadScope(parse, files),
-                Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
-                KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
-            };
-            var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
-            plan.Files = null;
-            session.Warn(plan.Warnings);
-            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
-            if (!session.Json && plan.Preview is { Addresses.Count: > 0 } or { Rewrites.Count: > 0 })
-                session.Out.Write($"preview {spec.Name}:\n{PreviewCommands.DescribeHosts(plan.Preview)}");
-            return ExitCode.Done;
+            return await ShowAsync(session, files, services.ReadScope(parse, files), preview, cancellation);
         });
+    }
+
+    public static async Task<int> ShowAsync(
+        Session session, ComposeResult files, ApplyScope? scope, PreviewOptions? preview, CancellationToken stop)
+    {
+        var spec = files.Spec!;
+        var request = new PlanStackRequest
+        {
+            Files = new OfferedProject(files).Offer, Scope = scope,
+            Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
+            KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
+        };
+        var plan = await session.Api.PlanStackAsync(request, cancellationToken: stop);
+        plan.Files = null;
+        session.Warn(plan.Warnings);
+        session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
+        if (!session.Json && plan.Preview is { Addresses.Count: > 0 } or { Rewrites.Count: > 0 })
+            session.Out.Write($"preview {spec.Name}:\n{PreviewCommands.DescribeHosts(plan.Preview)}");
+        return ExitCode.Done;
     }
 
     /// <summary>Describes what an apply would change. The text has a line for each service, network or other object

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Model;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Cli.Stacks;
 

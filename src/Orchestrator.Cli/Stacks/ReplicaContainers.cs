@@ -15,7 +15,6 @@ internal static class ReplicaContainers
     {
         var (spec, seen) = (replica.Spec ?? service?.Spec ?? new ServiceSpec(), replica.Observed ?? new Observed());
         var (container, ports) = (spec.Container?.Clone() ?? new ContainerSpec(), (service?.Spec ?? spec).Ports);
-        var digest = container.Image.Split('@').ElementAtOrDefault(1) ?? "";
         container.Image = Text.Image(container);
         container.Labels["com.docker.compose.project"] = container.Labels["com.docker.stack.namespace"] = replica.Stack;
         container.Labels["com.docker.compose.service"] = ServiceOf(replica);
@@ -26,11 +25,14 @@ internal static class ReplicaContainers
             Spec = new LocalSpec
             {
                 Container = container, Limits = spec.Limits, Network = spec.NetworkMode, Ports = { ports },
-                Restart = new LocalRestart { Policy = PolicyOf(spec.Restart), Attempts = spec.Restart?.MaxAttempts ?? 0 },
+                Restart = new LocalRestart
+                {
+                    Policy = PolicyOf(spec.Restart), Attempts = spec.Restart?.MaxAttempts ?? 0,
+                },
             },
             Health = (LocalHealth)seen.Health, CreatedMs = replica.CreatedMs, StartedMs = seen.StartedMs,
             FinishedMs = seen.FinishedMs, ExitCode = seen.ExitCode, OomKilled = seen.OomKilled, Error = seen.Message,
-            Restarts = replica.FailuresInRow + seen.Restarts, Pid = seen.Pid, ImageDigest = digest,
+            Restarts = replica.FailuresInRow + seen.Restarts, Pid = seen.Pid, ImageDigest = container.ImageDigest,
             Address = seen.Addresses.Values.FirstOrDefault(""), Addresses = { seen.Addresses },
             Ports = { ports.Where(port => port.Published > 0) }, Command = { container.Entrypoint, container.Command },
             Mounts = { container.Mounts.Select(mount => MountOf(replica.Stack, mount)) },

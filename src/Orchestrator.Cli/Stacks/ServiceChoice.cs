@@ -9,9 +9,12 @@ namespace Orchestrator.Cli.Stacks;
 /// <summary>The words by which a command names some services of a compose file.</summary>
 internal sealed class ServiceChoice
 {
-    private readonly Argument<string[]> _services = Argument("only these services and their dependencies [all]");
-
     private readonly Option<bool> _alone = Flag.Switch("--no-deps", "leave out the dependencies of these services");
+
+    public Argument<string[]> Words { get; init; } = Argument("only these services and their dependencies [all]");
+
+    /// <summary>True if the words have the form SERVICE=N.</summary>
+    public bool HasCounts { get; init; }
 
     public static Argument<string[]> Argument(string description) =>
         new Argument<string[]>("SERVICE") { Description = description, Arity = ArgumentArity.ZeroOrMore };
@@ -32,11 +35,12 @@ internal sealed class ServiceChoice
 
     public void AddTo(Command command)
     {
-        command.Add(_services);
+        command.Add(Words);
         command.Add(_alone);
     }
 
-    public string[] Named(ParseResult parse) => parse.GetValue(_services) ?? [];
+    public string[] Named(ParseResult parse) =>
+        [.. (parse.GetValue(Words) ?? []).Select(word => HasCounts ? word.Split('=')[0] : word)];
 
     /// <summary>Returns the named services with those that they need, or all if none is named.</summary>
     public List<string> Read(ParseResult parse, ComposeResult files)

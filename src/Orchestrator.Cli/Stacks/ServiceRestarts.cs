@@ -12,6 +12,9 @@ internal sealed class ServiceRestarts(Session session, ParseResult parse, ParseR
 {
     private readonly ConsentOptions _consent = new ConsentOptions();
 
+    /// <summary>Null means that the replicas end in the usual way.</summary>
+    public Ending? Ending { get; init; }
+
     /// <returns>The revision of the last change, or 0 if there was none.</returns>
     /// <exception cref="RefusedException">Edited files cannot be sent by themselves.</exception>
     public async Task<ulong> RunAsync(List<Service> services, CancellationToken stop)
@@ -22,7 +25,10 @@ internal sealed class ServiceRestarts(Session session, ParseResult parse, ParseR
         var revision = sent.Count == 0 ? 0 : await SendAsync(sent, edits!, stop);
         foreach (var service in services.Except(sent))
         {
-            var request = new SteerRolloutRequest { Service = service.Id, Verb = RolloutVerb.RolloutRestart };
+            var request = new SteerRolloutRequest
+            {
+                Service = service.Id, Verb = RolloutVerb.RolloutRestart, Ending = Ending,
+            };
             revision = await RolloutCommands.SteerAsync(session, parse, _consent, request, stop);
         }
         return revision;
@@ -47,7 +53,10 @@ internal sealed class ServiceRestarts(Session session, ParseResult parse, ParseR
     {
         var names = services.ConvertAll(service => service.Name);
         var apply = new ProjectApply(session, parse, _consent, edits.Files);
-        var scope = new ApplyScope { Services = { names }, Recreated = { names }, KeepsDigests = true };
+        var scope = new ApplyScope
+        {
+            Services = { names }, Recreated = { names }, KeepsDigests = true, Ending = Ending,
+        };
         var answer = await apply.SendAsync(apply.RequestFor(scope, []), stop);
         session.Warn(answer.Warnings);
         foreach (var service in services)

@@ -42,9 +42,11 @@ internal static class SystemCommands
         });
     }
 
-    private static Table TableOf(List<(string? Hostname, DiskUsageResponse Answer)> usages, bool hasNodes, bool withPool)
+    private static Table TableOf(
+        List<(string? Hostname, DiskUsageResponse Answer)> usages, bool hasNodes, bool withPool)
     {
-        var table = new Table([.. hasNodes ? ["NODE"] : (string[])[], "TYPE", "TOTAL", "ACTIVE", "SIZE", "RECLAIMABLE"]);
+        var table =
+            new Table([.. hasNodes ? ["NODE"] : (string[])[], "TYPE", "TOTAL", "ACTIVE", "SIZE", "RECLAIMABLE"]);
         foreach (var (hostname, usage) in usages)
             foreach (var row in Rows(usage, withPool))
             {

@@ -188,7 +188,8 @@ internal static class VolumeCommands
             new PruneVolumesRequest { All = parse.GetValue(all), Filters = { parse.GetValue(filters) ?? [] } };
         VolumePrune? FindClusterPrune(Session session, ParseResult parse) =>
             !parse.GetValue(cluster) && !session.IsLaptop ? null
-            : parse.GetValue(filters) is [_, ..] ? throw new RefusedException(ClusterVolumes.NoPruneFilter, ExitCode.Usage)
+            : parse.GetValue(filters) is [_, ..]
+                ? throw new RefusedException(ClusterVolumes.NoPruneFilter, ExitCode.Usage)
             : new VolumePrune(
                 parse.GetValue(force), parse.GetValue(cluster) || parse.GetValue(all), [.. consent.Read(parse)]);
         Task DryRunAsync(DryRun dryRun, ParseResult parse) => FindClusterPrune(dryRun.Session, parse) is { } prune

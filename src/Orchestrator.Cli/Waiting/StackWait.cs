@@ -24,6 +24,9 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
     /// <summary>True if a success ends with the addresses of the services.</summary>
     public bool ListsAddresses { get; init; }
 
+    /// <summary>True if the caller stops the services when it cancels the wait.</summary>
+    public bool IsFollowedByStop { get; init; }
+
     /// <summary>Runs after the account of a failure.</summary>
     public Func<Verdict, CancellationToken, Task>? AfterFailure { get; init; }
 
@@ -36,7 +39,8 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
         {
             return await JudgeAsync(watch, cancellation);
         }
-        catch (Exception e) when (cancellation.IsCancellationRequested && e is OperationCanceledException or RpcException)
+        catch (Exception e) when (cancellation.IsCancellationRequested && !IsFollowedByStop
+            && e is OperationCanceledException or RpcException)
         {
             session.Error.WriteLine(
                 $"orc: stopped waiting, but the cluster continues to deploy the stack; `orc ps {stack}` shows its "

@@ -17,6 +17,8 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
     /// <summary>The variables of the preview's own files.</summary>
     public Dictionary<string, string> OfPreview { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    public Dictionary<string, string> All => request.Environment.UnionBy(_ofFiles, each => each.Key).ToDictionary();
+
     public string? Find(string name)
     {
         report.Notes.UsedVariables.Add(name);

@@ -17,6 +17,7 @@ internal sealed class Template
     private readonly Action<long> _spend;
     private readonly List<Gap> _gaps = [];
     private readonly List<(string Name, string Value)> _used = [];
+    private readonly List<VariableUse> _uses = [];
     private int _at;
     private string? _error, _required;
 
@@ -38,6 +39,14 @@ internal sealed class Template
         {
             Gaps = template._gaps, Used = template._used, Required = template._required,
         };
+    }
+
+    /// <summary>Lists the variables that a text names, also in the defaults of others.</summary>
+    public static IEnumerable<VariableUse> ListUses(string text)
+    {
+        var template = new Template(text, _ => null, _ => { });
+        template.ReadText(nesting: 0, live: false);
+        return template._uses;
     }
 
     public static bool IsName(string text) => text.Length > 0 && NameLength(text, 0) == text.Length;
@@ -100,6 +109,7 @@ internal sealed class Template
                 + "${V:+replacement}, the last three also without the colon");
         var from = _at;
         var word = ReadText(nesting + 1, live && isSet == (sign == '+'));
+        _uses.Add(new VariableUse(name, sign, _text[from.._at]));
         if (sign == '+')
             return isSet ? word : "";
         // With an empty default, the author allows an empty value.
@@ -117,6 +127,7 @@ internal sealed class Template
     private string ValueOf(Gap variable, bool live)
     {
         var value = _lookup(variable.Name);
+        _uses.Add(new VariableUse(variable.Name, default, ""));
         if (live && string.IsNullOrEmpty(value))
             _gaps.Add(variable with { IsSet = value is not null });
         else if (live)

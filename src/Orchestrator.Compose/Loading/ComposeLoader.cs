@@ -13,6 +13,8 @@ namespace Orchestrator.Compose.Loading;
 /// <summary>Converts the compose files of a project to a StackSpec, the message that servers can apply.</summary>
 public static class ComposeLoader
 {
+    private const string NoFile = "there is no such file; name a compose file";
+
     /// <summary>Loads a project that has only one compose file. The parameters are explained at
     /// <see cref="ComposeRequest"/>.</summary>
     public static ComposeResult Load(
@@ -65,17 +67,45 @@ public static class ComposeLoader
     public static bool HasFiles(ComposeRequest request) =>
         Find(request, (_, report) => FindFiles(request, report).Files) is not [];
 
-    /// <summary>Returns the names of the services in all profiles, or null if the files cannot be merged.</summary>
-    public static List<string>? FindServices(ComposeRequest request) => Find(request, FindServices);
+    /// <summary>Merges the files, but reads none of their values. So a missing secret does no harm.</summary>
+    /// <param name="isLiteral">True if variables stay as they are written.</param>
+    /// <returns>No document if the files cannot be merged. There may be one despite errors.</returns>
+    public static (ComposeDocument? Document, IReadOnlyList<Diagnostic> Errors) Merge(
+        ComposeRequest request, bool isLiteral = false)
+    {
+        var report = ReportFor(request);
+        return (report.Within(() => Merge(request, isLiteral, report), () => null), report.Errors);
+    }
 
-    private static List<string>? FindServices(ComposeRequest request, Report report)
+    private static ComposeDocument? Merge(ComposeRequest request, bool isLiteral, Report report)
     {
         (request, var files, var variables) = FindFiles(request, report);
-        var tree = new ComposeTree(request.Open, request.Paths, report);
-        var roots = tree.ReadFiles(files, request.Directory, variables.Find);
-        var merged = files.Count == 0 || report.HasErrors ? null : tree.Merge(roots, []);
-        return (merged?.Entries.FirstOrDefault(entry => entry.Key == "services").Value as YamlMapping)
-            ?.Entries.Select(service => service.Key).ToList();
+        var (tree, name) = (new ComposeTree(request.Open, request.Paths, report) { IsLiteral = isLiteral }, "");
+        var roots = tree.ReadFiles(files, request.Directory, variable => Lookup(variable, name, request, variables));
+        if (files.Count == 0)
+            report.Error(default, "", NoFile);
+        if (report.HasErrors)
+            return null;
+        name = StackName.Find(roots, request.StackName, request.Directory, variables.Find, report);
+        if (tree.Merge(roots, []) is not { } merged)
+            return null;
+        var inactive = new List<string>();
+        var root = Profiles.Apply(merged, ProfilesOf(merged, request, variables.Find), inactive, report);
+        return new ComposeDocument(new StackSpec { Name = name }, root, [.. Profiles.Names(merged)])
+        {
+            Inactive = inactive, Variables = variables.All, IsLiteral = isLiteral,
+        };
+    }
+
+    private static string? Lookup(string variable, string stack, ComposeRequest request, ProjectVariables variables) =>
+        variable != StackName.Variable ? variables.Find(variable)
+            : stack.Length > 0 ? stack : request.StackName ?? variables.Find(variable) ?? "";
+
+    private static List<string> ProfilesOf(YamlMapping merged, ComposeRequest request, Func<string, string?> lookup)
+    {
+        var asked = request.Profiles.Count > 0 ? request.Profiles : (lookup(Profiles.Variable) ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return [.. asked, .. Profiles.Names(merged, request.Services.Contains)];
     }
 
     private static (ComposeRequest Request, IReadOnlyList<string> Files, ProjectVariables Variables) FindFiles(
@@ -94,14 +124,13 @@ public static class ComposeLoader
     {
         (request, var files, var variables) = FindFiles(request, report);
         if (files.Count == 0)
-            report.Error(default, "", "there is no such file; name a compose file");
+            report.Error(default, "", NoFile);
         else
             report = report with { File = files[0] };
         var name = "";
-        string? Lookup(string variable) => variable != StackName.Variable ? variables.Find(variable)
-            : name.Length > 0 ? name : request.StackName ?? variables.Find(variable) ?? "";
+        string? FindVariable(string variable) => Lookup(variable, name, request, variables);
         var tree = new ComposeTree(request.Open, request.Paths, report);
-        var roots = tree.ReadFiles(files, request.Directory, Lookup);
+        var roots = tree.ReadFiles(files, request.Directory, FindVariable);
         if (report.HasErrors)
             return new ComposeResult(null, report.Errors, report.Warnings);
         name = StackName.Find(roots, request.StackName, request.Directory, variables.Find, report);
@@ -114,7 +143,8 @@ public static class ComposeLoader
             Spec = { Name = name }, TraefikMode = request.TraefikLabels, Request = request,
             PreviewVariables = variables.OfPreview,
         };
-        var result = Read(merged, request, draft, Lookup, report);
+        var result = Read(merged, request, draft, FindVariable, report);
+        result.Document?.Variables = variables.All;
         result.Facts.IsNamedByDirectory = StackName.IsOfDirectory(roots, request.StackName, variables.Find);
         result.Facts.Files = string.Join(' ', files.Select(Path.GetFileName));
         if (StackName.IsFixed(roots, request.StackName, variables.Find))
@@ -137,19 +167,20 @@ public static class ComposeLoader
     private static ComposeResult Read(
         YamlMapping merged, ComposeRequest request, StackDraft draft, Func<string, string?> lookup, Report report)
     {
-        var asked = request.Profiles.Count > 0 ? request.Profiles
-            : (lookup(Profiles.Variable) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var asked = ProfilesOf(merged, request, lookup);
         // Read the values only if there is no error yet. Otherwise a value with an invalid variable would be reported
         // twice.
         var readable = !report.HasErrors;
-        var implied = Profiles.Names(merged, request.Services.Contains);
-        var root = readable ? Profiles.Apply(merged, [.. asked, .. implied], draft.Inactive, report) : merged;
+        var root = readable ? Profiles.Apply(merged, asked, draft.Inactive, report) : merged;
         if (readable)
             root = ReadStack(root, request, draft, report);
         return report.HasErrors ? new ComposeResult(null, report.Errors, report.Warnings)
             : new ComposeResult(draft.Spec, [], report.Warnings)
             {
-                Document = new ComposeDocument(draft.Spec, root, [.. Profiles.Names(merged)]),
+                Document = new ComposeDocument(draft.Spec, root, [.. Profiles.Names(merged)])
+                {
+                    Inactive = draft.Inactive,
+                },
                 Builds = draft.Builds,
                 ProjectPaths = draft.BindSources.FindSent(draft.KeepsStored),
                 KeepsStored = draft.KeepsStored,

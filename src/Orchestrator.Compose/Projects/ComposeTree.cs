@@ -21,6 +21,9 @@ internal sealed class ComposeTree(Func<string, Stream?> open, PathRules paths, R
 
     public Report Report => report;
 
+    /// <summary>True if variables stay as they are written.</summary>
+    public bool IsLiteral { get; init; }
+
     /// <summary>Reads the files and merges them in their order. Returns null if no file could be read.
     /// <paramref name="ring"/> is the chain of files whose `include` led here, by which cycles are detected.</summary>
     public YamlMapping? Read(IReadOnlyList<string> files, string directory, Func<string, string?> lookup, IReadOnlyList<string> ring) =>
@@ -49,7 +52,8 @@ internal sealed class ComposeTree(Func<string, Stream?> open, PathRules paths, R
         return merged is null ? null : RepeatedItems.Remove(merged);
     }
 
-    public YamlMapping Expand(YamlMapping root) => (YamlMapping)new TreeInterpolation(root.At.Origin!.Lookup, report).Expand(root, "");
+    public YamlMapping Expand(YamlMapping root) =>
+        IsLiteral ? root : (YamlMapping)new TreeInterpolation(root.At.Origin!.Lookup, report).Expand(root, "");
 
     /// <summary>
     /// Reads the YAML documents of the files in their order. If the result is empty, an error has been reported.

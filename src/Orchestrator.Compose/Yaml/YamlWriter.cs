@@ -9,30 +9,34 @@ namespace Orchestrator.Compose.Yaml;
 /// </summary>
 internal static class YamlWriter
 {
-    public static string Write(YamlMapping root)
+    /// <param name="isLiteral">True if the texts still have their variables.</param>
+    public static string Write(YamlMapping root, bool isLiteral = false)
     {
         var text = new StringWriter { NewLine = "\n" };
         var emitter = new Emitter(text, new EmitterSettings(2, int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, indentSequences: true));
         emitter.Emit(new StreamStart());
         emitter.Emit(new DocumentStart(null, null, isImplicit: true));
-        Write(root, emitter);
+        Write(root, emitter, isLiteral);
         emitter.Emit(new DocumentEnd(isImplicit: true));
         emitter.Emit(new StreamEnd());
         return text.ToString();
     }
 
-    private static void Write(YamlNode node, Emitter emitter)
+    public static string Escape(string text, bool isLiteral) =>
+        isLiteral ? text : text.Replace("$", "$$", StringComparison.Ordinal);
+
+    private static void Write(YamlNode node, Emitter emitter, bool isLiteral)
     {
         switch (node)
         {
             case YamlScalar scalar:
-                Write(scalar, scalar.IsNull ? "null" : scalar.Value.Replace("$", "$$", StringComparison.Ordinal), emitter);
+                Write(scalar, scalar.IsNull ? "null" : Escape(scalar.Value, isLiteral), emitter);
                 break;
             case YamlSequence list:
                 var style = list.IsInline || list.Items.Count == 0 ? SequenceStyle.Flow : SequenceStyle.Block;
                 emitter.Emit(new SequenceStart(null, null, isImplicit: true, style));
                 foreach (var item in list.Items)
-                    Write(item, emitter);
+                    Write(item, emitter, isLiteral);
                 emitter.Emit(new SequenceEnd());
                 break;
             case YamlMapping mapping:
@@ -40,7 +44,7 @@ internal static class YamlWriter
                 foreach (var entry in mapping.Entries)
                 {
                     Write(new YamlScalar(entry.At, entry.Key, plain: false), entry.Key, emitter);
-                    Write(entry.Value, emitter);
+                    Write(entry.Value, emitter, isLiteral);
                 }
                 emitter.Emit(new MappingEnd());
                 break;

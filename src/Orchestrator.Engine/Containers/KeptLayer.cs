@@ -1,4 +1,4 @@
-using Orchestrator.Linux;
+using Orchestrator.Engine.Volumes;
 
 namespace Orchestrator.Engine.Containers;
 

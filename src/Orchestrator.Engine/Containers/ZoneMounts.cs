@@ -20,8 +20,8 @@ internal sealed class ZoneMounts(string bundle)
         return bind with { Source = path };
     }
 
-    /// <summary>Hides the image's link in a new writable layer. The mount would otherwise follow the link, and cover the
-    /// rules of UTC.</summary>
+    /// <summary>Hides the image's link in a new writable layer. The mount would otherwise follow the link, and cover
+    /// the rules of UTC.</summary>
     public void CoverLink(IEnumerable<PlannedMount> mounts, LayerView image)
     {
         var directory = Path.Combine(bundle, Bundle.UpperDirectory, "etc");
@@ -38,7 +38,8 @@ internal sealed class ZoneMounts(string bundle)
     private static FileStatus? StatusIn(LayerView image, string path) =>
         image.FindSelf(path) is { } file ? FileSystem.Status(file) : null;
 
-    private static string FindName() => new FileInfo(RulesFile).LinkTarget?.Split(Zones) is [_, var name] ? name : "UTC";
+    private static string FindName() =>
+        new FileInfo(RulesFile).LinkTarget?.Split(Zones) is [_, var name] ? name : "UTC";
 
     private static void WriteReadable(string path, string text)
     {

@@ -33,7 +33,8 @@ internal static class JobCheck
         if (cron.Keep is < 0 or > KeepMax)
             yield return Text($"x-orc-cron keep is {cron.Keep}; it must be 1 to {KeepMax}");
         if (!Enum.IsDefined(cron.Overlap))
-            yield return Text($"x-orc-cron overlap {(int)cron.Overlap} is unknown; it must be forbid, allow, replace or queue");
+            yield return Text(
+                $"x-orc-cron overlap {(int)cron.Overlap} is unknown; it must be forbid, allow, replace or queue");
         if (ZoneError(cron) is { } zone)
             yield return zone;
         else if (CronSchedule.Parse(cron.Schedule) is var (schedule, error) && schedule is null)

@@ -201,9 +201,9 @@ public sealed class CommandTests : IAsyncLifetime
         var (_, output, _) = await _cluster.OrcAsync(["ps"]);
         Assert.Equal(
             """
-            ID  STACK  REPLICA  NODE      STATE              SINCE  IMAGE  WHY
+            ID  STACK  REPLICA  NODE      STATE              SINCE  IMAGE  PORTS  WHY
             r1  shop   web.1    worker-1  running (healthy)
-            r2  shop   web.2              new                              no node: 1 lacks 2 GiB forged row
+            r2  shop   web.2              new                                     no node: 1 lacks 2 GiB forged row
 
             """, output);
     }

@@ -56,9 +56,11 @@ public sealed class ComposeCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("compose kill web", "would replace a killed replica")]
+    [InlineData("down --rmi all", "orc image prune")]
+    [InlineData("compose run --use-aliases web", "orc compose up -d")]
+    [InlineData("compose --dry-run exec web true", "has no dry run")]
     [InlineData("compose watch", "do not see this machine's files")]
-    [InlineData("up --exit-code-from web", "orc compose run")]
+    [InlineData("up -d --exit-code-from web", "cannot be used with -d")]
     [InlineData("compose run -p 80:80 web", "orc port-forward")]
     [InlineData("compose run -v /tmp:/backup web", "orc compose cp")]
     [InlineData("compose run -v ./here:/backup web", "orc compose cp")]
@@ -93,13 +95,119 @@ public sealed class ComposeCommandTests : IAsyncLifetime
     public async Task A_service_stops_before_its_dependency_and_one_that_was_never_created_is_no_error()
     {
         Assert.Equal(0, (await _cluster.OrcAsync(["compose", "stop", "tool"])).ExitCode);
-        var (exitCode, output, error) = await _cluster.OrcAsync(["down", "-t", "5"]);
+        var (exitCode, output, _) = await _cluster.OrcAsync(["down", "-t", "5"]);
 
         Assert.Equal((0, ""), (exitCode, output));
-        Assert.Contains("note: --timeout has no effect", error, StringComparison.Ordinal);
+        Assert.All(_cluster.Requests.OfType<SwitchStackRequest>(), each => Assert.Equal(5000, each.Ending.StopMs));
         Assert.Equal(
             [("web", true), ("", true)],
             _cluster.Requests.OfType<SwitchStackRequest>().Select(each => (string.Concat(each.Services), each.Down)));
+    }
+
+    [Theory]
+    [InlineData("compose stop", "web db")]
+    [InlineData("compose --profile tools stop", "tool web db")]
+    [InlineData("compose kill", "web db")]
+    [InlineData("down", "web db")]
+    [InlineData("compose --dry-run stop", "")]
+    [InlineData("--dry-run down", "")]
+    public async Task A_verb_leaves_inactive_profiles_and_the_services_of_other_files_alone(string line, string stopped)
+    {
+        _cluster.Services.AddRange([Deployed("tool"), Deployed("other")]);
+
+        Assert.Equal(0, (await _cluster.OrcAsync(line.Split(' '))).ExitCode);
+
+        var requests = _cluster.Requests.OfType<SwitchStackRequest>().ToList();
+        Assert.DoesNotContain(requests, request => request.Services.Count == 0);
+        Assert.Equal(stopped, string.Join(' ', requests.SelectMany(request => request.Services)));
+    }
+
+    [Theory]
+    [InlineData("compose --dry-run restart")]
+    [InlineData("compose -p shop restart --dry-run")]
+    public async Task A_restart_repeats_no_job_of_an_inactive_profile(string line)
+    {
+        _cluster.Services.Add(Deployed("tool"));
+
+        var (_, output, _) = await _cluster.OrcAsync(line.Split(' '));
+
+        Assert.Equal("would restart service shop/db\nwould restart service shop/web\n", output);
+    }
+
+    [Fact]
+    public async Task A_time_for_the_stop_is_refused_if_the_servers_would_ignore_it()
+    {
+        _cluster.Info.FormatLevel = FormatLevel.Seventh;
+
+        Assert.Equal(1, (await _cluster.OrcAsync(["compose", "stop", "-t", "60"])).ExitCode);
+        Assert.DoesNotContain(_cluster.Requests, IsChange);
+    }
+
+    [Fact]
+    public async Task A_dry_run_of_up_only_plans()
+    {
+        Assert.Equal(0, (await _cluster.OrcAsync(["compose", "--dry-run", "-p", "shop", "up", "-d"])).ExitCode);
+        Assert.IsType<PlanStackRequest>(Assert.Single(_cluster.Requests, IsChange));
+    }
+
+    [Theory]
+    [InlineData("compose ps --format {{.Name}}:{{.Service}}:{{.State}}:{{.Health}}", "shop-web-1:web:running:healthy")]
+    [InlineData("compose ps -a --status exited --format {{.ExitCode}}", "3")]
+    [InlineData("compose ps --services --filter status=running", "web")]
+    [InlineData("compose ls --format json", """[{"Name":"shop","Status":"exited(1), running(1)"}]""")]
+    [InlineData("compose port web 80", "10.0.0.7:8080")]
+    [InlineData("ps shop -q", "web-id")]
+    [InlineData("ps shop --filter name=^shop-w --format {{.Ports}}", "0.0.0.0:8080->80/tcp")]
+    [InlineData("ps shop -aq --filter label=com.docker.compose.service=db", "db-id")]
+    [InlineData("stack services shop -q --filter name=shop_w", "shop/web")]
+    [InlineData("node ls --format {{.Hostname}}@{{.Address}}", "one@10.0.0.7")]
+    [InlineData("compose config --hash db --format yaml -q", null)]
+    public async Task Scripts_get_the_output_of_Compose(string line, string? expected)
+    {
+        AddReplicas();
+
+        var (exitCode, output, error) = await _cluster.OrcAsync(line.Split(' '));
+
+        Assert.Equal((0, expected is null ? "" : $"{expected}\n", ""), (exitCode, output, error));
+    }
+
+    [Fact]
+    public async Task A_wait_returns_the_exit_code_of_a_replica_that_has_ended_before()
+    {
+        AddReplicas();
+
+        Assert.Equal(3, (await _cluster.OrcAsync(["compose", "wait", "db"])).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_filter_that_the_list_lacks_is_refused()
+    {
+        AddReplicas();
+
+        var (exitCode, output, error) = await _cluster.OrcAsync(["node", "ls", "-q", "--filter", "colour=red"]);
+
+        Assert.Equal((2, ""), (exitCode, output));
+        Assert.Contains("hostname", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_up_ends_with_its_test_and_neither_with_a_migration_nor_with_an_earlier_run()
+    {
+        var needed = new Dependency { Service = "db", Condition = DependencyCondition.ServiceCompletedSuccessfully };
+        var file = new StackSpec { Services = { new ServiceSpec { Name = "test", DependsOn = { needed } } } };
+        static Replica Ended(string service, ulong revision, int code) => new Replica
+        {
+            Id = $"{revision}", Service = service, CreatedRevision = revision,
+            Observed = new Observed
+            {
+                State = code == 0 ? ReplicaState.Complete : ReplicaState.Failed, ExitCode = code,
+            },
+        };
+        Replica[] replicas = [Ended("test", 1, 9), Ended("db", 5, 0), Ended("test", 6, 3)];
+        var rule = new AbortRule(file, ["db", "test"], [replicas[0]]) { Judge = "test", Revision = 4 };
+
+        Assert.Null(rule.FindCause(replicas[..2]));
+        Assert.Equal(3, rule.ExitCodeOf(rule.FindCause(replicas)!, replicas));
     }
 
     [Fact]
@@ -119,7 +227,7 @@ public sealed class ComposeCommandTests : IAsyncLifetime
         all[^1].Services.Add("blog/web");
         var project = new DeployedProject("shop", _cluster.Services, []);
 
-        var down = new ProjectVolumes(project, [db]) { File = file, WithNamed = true, IsWhole = true };
+        var down = new ProjectVolumes(project, [db]) { File = file, WithNamed = true, WithUnmounted = true };
 
         Assert.Equal(["shop_data", "shop_data.2", own], down.Choose(all).Select(volume => volume.Name));
         Assert.Equal([own], new ProjectVolumes(project, [db]).Choose(all).Select(volume => volume.Name));
@@ -163,6 +271,23 @@ public sealed class ComposeCommandTests : IAsyncLifetime
 
     private static bool IsChange(object request) =>
         request is ApplyStackRequest or PlanStackRequest or SwitchStackRequest or StartRunRequest;
+
+    private void AddReplicas()
+    {
+        _cluster.Nodes.Add(new Node { Id = "n", Hostname = "one", Description = new() { Address = "10.0.0.7" } });
+        _cluster.Services[1].Service.Spec.Ports.Add(new PortSpec { Target = 80, Published = 8080 });
+        Observed[] seen =
+        [
+            new Observed { State = ReplicaState.Failed, ExitCode = 3 },
+            new Observed { State = ReplicaState.Running, Health = Health.Healthy },
+        ];
+        _cluster.Replicas.AddRange(_cluster.Services.Zip(seen, (status, observed) => new Replica
+        {
+            Id = $"{status.Service.Name}-id", ServiceId = status.Service.Id, Stack = "shop", Slot = 1, NodeId = "n",
+            Service = status.Service.Name, Spec = status.Service.Spec, Observed = observed,
+            Desired = DesiredState.DesiredRunning,
+        }));
+    }
 
     private static ServiceStatus Deployed(string name) => new ServiceStatus
     {

@@ -62,7 +62,7 @@ public sealed class JobCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("-it")]
+    [InlineData("-dit")]
     [InlineData("-p=80:80")]
     [InlineData("--restart=always")]
     [InlineData("--network=container:x")]

@@ -38,7 +38,8 @@ public sealed class LogReaderTests : IDisposable
         Write(Log, "1 stdout F a", "2 stdout F b");
         var read = new List<string>();
 
-        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(tail), Task.CompletedTask).Take(9))
+        var stop = TestContext.Current.CancellationToken;
+        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(tail), Task.CompletedTask, stop).Take(9))
         {
             read.Add(Text(entry));
             Append("3 stdout F later");
