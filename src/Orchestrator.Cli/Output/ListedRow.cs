@@ -28,7 +28,8 @@ internal sealed class ListedRow
 
     public IEnumerable<string> Labels => Find("label") ?? Find("labels") ?? [];
 
-    /// <summary>As in Docker, all labels must match, but only one of the values of each other filter.</summary>
+    /// <summary>Returns whether the row passes all filters. As in Docker, it must have each given label, while one
+    /// matching value is enough for any other filter.</summary>
     /// <exception cref="RefusedException">The list has no such filter.</exception>
     public bool Matches(ILookup<string, string> filters) => filters.All(filter => filter.Key == "label"
         ? filter.All(wanted => Labels.Any(label => label == wanted || label.Split('=')[0] == wanted))

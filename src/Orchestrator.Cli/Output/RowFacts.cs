@@ -2,7 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Orchestrator.Cli.Output;
 
-/// <summary>What <c>--format</c>, <c>--filter</c> and <c>--quiet</c> know of a row besides its cells.</summary>
+/// <summary>Holds the values of a row that the table does not show, for <c>--format</c>, <c>--filter</c> and
+/// <c>--quiet</c>.</summary>
 /// <param name="Fields">They have Docker's names and forms, because scripts compare them.</param>
 internal sealed record RowFacts(JsonObject Fields)
 {

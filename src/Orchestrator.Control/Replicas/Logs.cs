@@ -60,7 +60,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         return [.. kept.Nodes.Select<Node, Reading>(node => (write, stop) => kept.ReadAsync(node, write, stop))];
     }
 
-    // As for a container that has restarted, the last lines of a slot may come from several starts.
+    // The tail counts for each slot, so it includes lines of earlier replicas if the newest one has too few.
     private static async Task<List<LogLine>> ReadLastAsync(
         List<Reading> present, List<Reading> kept, int tail, CancellationToken stop)
     {

@@ -47,7 +47,7 @@ internal sealed class JobRuns(SimulatedCluster cluster) : Invariant(cluster)
         if (!_begun.Add((job.Id, job.CreatedMs, run.Run.ScheduledMs)))
             throw Violation($"{run.Id} is the second run of {job.Id} for {run.Run.ScheduledMs}");
         var others = state.Services.Values.Where(s => s.Id != run.Id && s.Run?.ServiceId == job.Id && s is { Removing: false, Run.State: RunState.RunActive }).ToList();
-        // One run of a queue may wait.
+        // A job with a queue may create one more run, which waits until the active run has ended.
         var overlap = job.Spec.Job.Cron.Overlap;
         if (overlap != Overlap.Allow && others.Count > (overlap == Overlap.Queue ? 1 : 0))
             throw Violation($"{run.Id} begins while {others[0].Id} goes on");
