@@ -221,8 +221,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         if (_wanted.Count == 0)
             return;
         _wanted.RemoveAll(HoldAtGate);
-        foreach (var ofService in _wanted.Where(w => w.IsFirstStart).GroupBy(w => w.Service.Id).ToList())
-            HoldWaiting(ofService.ToList());
+        foreach (var alike in _wanted.Where(w => w.IsFirstStart).GroupBy(w => (w.Service.Id, VersionOf(w))).ToList())
+            HoldWaiting(alike.ToList());
         var scheduler = CreateScheduler(state);
         _preemption = new(state, scheduler, _leaving, _rolledBack.Keys);
         foreach (var wanted in Neighbours.InOrder(Wanted.Alike(_wanted), w => w[0].Service, state))
@@ -253,14 +253,21 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     // Leaves replicas without a node while their service waits for another one (depends_on). The other service does not
     // count as started if this reconciliation stops its replicas.
-    private void HoldWaiting(List<Wanted> ofService)
+    private void HoldWaiting(List<Wanted> alike)
     {
-        if (StartCondition.WaitsFor(state, ofService[0].Service, _leaving) is not { } why)
+        var (service, version) = (alike[0].Service, VersionOf(alike[0]));
+        if (version != service.SpecRevision)
+            service = new Service(service) { Spec = service.SpecOf(alike[0].Replica) };
+        if (StartCondition.WaitsFor(state, service, _leaving) is not { } why)
             return;
-        foreach (var wanted in ofService)
+        foreach (var wanted in alike)
             Hold(wanted, why);
-        _wanted.RemoveAll(w => w.IsFirstStart && w.Service.Id == ofService[0].Service.Id);
+        _wanted.RemoveAll(w => w.IsFirstStart && w.Service.Id == service.Id && VersionOf(w) == version);
     }
+
+    // A stand-in has the spec of one version, but its slots may start several, each with its own dependencies.
+    private static ulong VersionOf(Wanted wanted) =>
+        wanted.Service.IsStandIn() ? wanted.Replica.SpecRevision : wanted.Service.SpecRevision;
 
     private void PlaceAlike(Scheduler scheduler, List<Wanted> alike)
     {
