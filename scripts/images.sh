@@ -74,9 +74,9 @@ make_flask() { debian "$1" python3-flask,python3-redis; }
 
 # Debian with a directory of packages, from which a build can install programs without the internet: a web server at
 # the address in sources.list must serve /srv/packages.
-offering() { # FILE PACKAGES
+offering() { # FILE PACKAGES [HOOK...]
   local source='deb [trusted=yes] http://10.99.0.254:8099/ ./'
-  debian "$1" ca-certificates --customize-hook="$0 packages-of \"\$1\" $2" \
+  debian "$1" "${installed:-ca-certificates}" "${@:3}" --customize-hook="$0 packages-of \"\$1\" $2" \
     --customize-hook="rm -f \"\$1\"/etc/apt/sources.list.d/*; echo '$source' >\"\$1\"/etc/apt/sources.list"
 }
 make_debian() { offering "$1" "fortunes cowsay"; }
@@ -105,7 +105,8 @@ fi
 
 # The entry point in integration/ expects the user of the other image.
 make_postgres17() {
-  release=trixie debian "$1" postgresql-17 --customize-hook='find "$1"/var/lib/postgresql -mindepth 1 -delete' \
+  release=trixie installed=postgresql-17 offering "$1" "pgbackrest ca-certificates" \
+    --customize-hook='find "$1"/var/lib/postgresql -mindepth 1 -delete' \
     --customize-hook='chroot "$1" sh -c "usermod -u 70 postgres && groupmod -g 70 postgres"'
 }
 make_nginx() { debian "$1" nginx-light; }

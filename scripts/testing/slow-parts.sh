@@ -63,7 +63,8 @@ fetch_for_parts() {
         scripts/conda.sh vault ;;
       examples) scripts/setup.sh peers demo &&
         scripts/images.sh postgres postgres17 python redis patroni wordpress mariadb prometheus ;;
-      recipes) scripts/setup.sh peers recipes && scripts/images.sh postgres nginx prometheus recipes ;;
+      recipes) scripts/setup.sh peers recipes && scripts/images.sh postgres postgres17 nginx prometheus recipes &&
+        scripts/conda.sh ;;
       data) scripts/setup.sh peers && scripts/images.sh postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;
