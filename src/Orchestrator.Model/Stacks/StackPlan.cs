@@ -18,7 +18,12 @@ public static class StackPlan
         .. Services(state, StackDemands.Raise(state, spec), name => starts && unstarted?.Contains(name) != true),
         .. Networks(state, spec), .. Volumes(state, spec),
         .. SecretFields.Actions(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec),
+        .. Settings(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec),
     ];
+
+    private static IEnumerable<PlannedAction> Settings(StackSpec? before, StackSpec after) =>
+        before is null || (before.Preview ?? new PreviewSettings()).Equals(after.Preview ?? new PreviewSettings()) ? []
+            : [Action(PlannedVerb.Update, "settings", "x-orc-preview", [])];
 
     private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec, Func<string, bool> starts)
     {

@@ -26,6 +26,11 @@ public sealed class StackPlanTests
         Assert.Equal(["Unchanged service db", "Unchanged service web", "Unchanged network default"], Lines(Stack(Specs.Service("web", 2), Specs.Service("db"))));
 
     [Fact]
+    public void New_settings_for_previews_are_a_change() => Assert.Contains(
+        "Update settings x-orc-preview",
+        Lines(Stack(Specs.Service("web", 2), Specs.Service("db")).With(s => s.Preview = new() { Outside = false })));
+
+    [Fact]
     public void A_network_that_is_to_get_ipv6_is_no_unchanged_one() => Assert.Contains(
         "Update network default: enable_ipv6: false -> true", Lines(Stack(Specs.Service("web", 2), Specs.Service("db")).With(s => s.Networks[0].Ipv6 = true)));
 
