@@ -46,16 +46,17 @@ await "replica" db true
 expect "the data after the failed update" converted "$(db 'cat /data/text')"
 remedy=$({ orc doctor -o json || true; } | jq -r '.. | objects | select(.subject? == "rollout") | .remedy')
 step "$remedy"
-snapshot=$(sed -E 's/.*--at ([^ ]+) --stop.*/\1/' <<<"$remedy")
+[[ $remedy = *'`orc rollback ledger/ --with-data`'* ]] || fail "the remedy lacks the way back"
 orc image outdated
 orc stack history ledger
+before=$(orc stack history ledger -o json | jq '.[] | select(.saved).number - 1')
 mentions 'cluster:update' orc stack history ledger || fail "the history lacks the update"
 
 # Without its mark, the snapshot would be gone a minute after the next one.
 stack '{min_age: 5s}' 1s
 replaced=$SECONDS
 while ((SECONDS < replaced + 90)); do db 'date >/data/busy'; sleep 1; done
-orc volume restore ledger_data --at "$snapshot" --stop
+orc rollback ledger/ --with-data --to "$before"
 await "replica" db true
 expect "the restored data" precious "$(db 'cat /data/text')"
 mentions 'skips it' orc image outdated || fail "the failed digest is planned again"

@@ -77,6 +77,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 engine.Volumes.SetAsideSnapshot(
                     call.Name, call.Snapshot, $"snapshot {call.Snapshot} of the removed volume", isHistory: true);
                 break;
+            case VolumeVerb.VolumeKeepArrival:
+                return KeepArrival(call);
             case VolumeVerb.VolumeWrite:
                 return await WriteAsync(call);
             case VolumeVerb.VolumeSettle:
@@ -119,6 +121,11 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         return new VolumeData { Sum = new VolumeSum() };
     }
 
+    private VolumeData KeepArrival(VolumeCall call) => new VolumeData
+    {
+        ReplacedId = engine.Volumes.SetAsideArrival(call.Name, call.Arrival, "the copy from before a release"),
+    };
+
     private void Remove(VolumeCall call)
     {
         if (call.KeepsFiles)
@@ -151,6 +158,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private VolumeData Check(VolumeCall call)
     {
         RefuseUsed(call.Name);
+        if (call.SparesRoom)
+            engine.Volumes.CheckSpareRoom("the copy", new DiskRoom(call.NeededBytes, call.NeededFiles));
         if (DataPaths.IsPath(call.Name))
         {
             CheckPath(new VolumeCall(call) { Verb = VolumeVerb.VolumeWrite });

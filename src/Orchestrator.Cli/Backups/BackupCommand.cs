@@ -22,7 +22,7 @@ internal static class BackupCommand
             "backup", "Save the whole state of the cluster, with its secrets and keys, in an encrypted file")
         {
             file, password, VerifyCommand.Create(shell), BackupScheduleCommand.Create(shell),
-            CreateNow(shell),
+            CreateNow(shell), RehearseCommand.Create(shell),
         };
         return shell.On(command, (session, parse, cancellation) =>
             WriteAsync(session, parse.GetRequiredValue(file), parse.GetValue(password), cancellation));

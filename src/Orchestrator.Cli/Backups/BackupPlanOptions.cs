@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Cli.Backups;
 
@@ -24,6 +26,9 @@ internal sealed class BackupPlanOptions
     private readonly Option<int?> _weekly = Periods("--keep-weekly", "weeks");
     private readonly Option<int?> _monthly = Periods("--keep-monthly", "months");
 
+    private readonly Option<string?> _rehearse = Flag.Text(
+        "--rehearse", "TIMES|off", "when each stack is started from its backups (default: as before, at first weekly)");
+
     private readonly Option<bool> _off = new("--off") { Description = "make no more backups; those that exist stay" };
 
     private readonly PlaceOptions _reach = new PlaceOptions();
@@ -32,7 +37,7 @@ internal sealed class BackupPlanOptions
     public void AddTo(Command command, Argument<string?> place)
     {
         command.Add(place);
-        foreach (var option in new Option[] { _when, _keep, _weekly, _monthly, _off })
+        foreach (var option in new Option[] { _when, _keep, _weekly, _monthly, _rehearse, _off })
             command.Add(option);
         _reach.AddTo(command);
         command.Validators.Add(result =>
@@ -41,6 +46,8 @@ internal sealed class BackupPlanOptions
                 result.AddError("--off ends the scheduled backups, so it takes no PLACE");
             if (result.GetValue(place) is null && (result.GetResult(_weekly) ?? result.GetResult(_monthly)) is not null)
                 result.AddError("--keep-weekly and --keep-monthly need the PLACE and the other options again");
+            if (result.GetValue(place) is null && result.GetResult(_rehearse) is not null)
+                result.AddError("--rehearse needs the PLACE and the other options again");
         });
     }
 
@@ -55,6 +62,8 @@ internal sealed class BackupPlanOptions
         {
             Place = place, Schedule = ScheduleOf(parse.GetRequiredValue(_when)), Keep = parse.GetValue(_keep),
             Endpoint = reach.Endpoint, Region = reach.Region,
+            Rehearse = parse.GetValue(_rehearse) is var times and not BackupTimes.Off ? ScheduleOf(times ?? "")
+                : BackupTimes.Off,
         };
         if (parse.GetValue(_weekly) is { } weeks)
             plan.KeepWeekly = weeks;

@@ -88,6 +88,7 @@ internal static class BackupScheduleCommand
         {
             table.Add("times", plan.Schedule);
             table.Add("kept", KeptPeriods.Describe(plan));
+            table.Add("rehearsed", plan.Rehearse.Length > 0 ? plan.Rehearse : "@weekly");
             table.Add("next", BackupTimes.NextMs(record) is { } next and > 0
                 ? DateTimeOffset.FromUnixTimeMilliseconds(next).ToString("u", CultureInfo.InvariantCulture) : "now");
         }

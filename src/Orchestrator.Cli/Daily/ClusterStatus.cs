@@ -19,6 +19,9 @@ internal sealed record ClusterStatus(
     /// <summary>Whether the cluster survives each single machine. It is null if the servers do not tell.</summary>
     public Survival? Survival { get; init; }
 
+    /// <summary>The last rehearsal of each stack's backups.</summary>
+    public IReadOnlyList<BackupProof> Proofs { get; init; } = [];
+
     public static async Task<ClusterStatus> ReadAsync(Session session, CancellationToken stop)
     {
         using var watch = session.Api.WatchCluster(new Nothing(), cancellationToken: stop);
@@ -46,7 +49,7 @@ internal sealed record ClusterStatus(
             [.. found.Concat(unexplained.Select(Describe)).OrderByDescending(finding => finding.Outage)],
             known?.Questions ?? [], known?.Backups)
         {
-            Survival = known?.Survival,
+            Survival = known?.Survival, Proofs = known?.Proofs ?? [],
         };
     }
 
@@ -60,6 +63,7 @@ internal sealed record ClusterStatus(
             Backups?.Where(data => data.Kind == SavedKind.Volume && data.Stack == stack).ToList())
         {
             OtherProblems = Problems.Count - problems.Count, Survival = Survival,
+            Proofs = [.. Proofs.Where(proof => proof.Stack == stack)],
         };
     }
 

@@ -20,9 +20,10 @@ internal static class RollbackCommand
         var to = Flag.Number("--to", "a number from `orc stack history` or `orc rollout history` [the last good one]");
         var (consent, opens) = (new ConsentOptions(), RolloutCommands.OpenRoutes());
         var waiting = new WaitOptions(waitsByDefault: true) { ListsAddresses = true };
+        var data = new DataRollbackOption(consent);
         var command = new Command("rollback", "Return a stack or a service to its last good version")
         {
-            name, to, opens,
+            name, to, opens, data.Option,
         };
         consent.AddTo(command);
         waiting.AddTo(command);
@@ -33,6 +34,10 @@ internal static class RollbackCommand
             var revert = new RevertStackRequest { Stack = named.Stack, Number = number };
             var undo = new SteerRolloutRequest { Service = service.Id, Verb = RolloutVerb.RolloutUndo };
             (undo.ToVersion, undo.OpensRoutes) = (number, revert.OpensRoutes = parse.GetValue(opens));
+            if (parse.GetValue(data.Option) && !named.IsStack)
+                throw new RefusedException(
+                    $"--with-data returns all services and volumes; name the stack as {named.Stack}/", ExitCode.Usage);
+            await data.ReadAsync(session, parse, revert, stop);
             var change = named.IsStack ? await StackCommands.RevertAsync(session, parse, consent, revert, stop)
                 : new AppliedChange(await RolloutCommands.SteerAsync(session, parse, consent, undo, stop))
                 {

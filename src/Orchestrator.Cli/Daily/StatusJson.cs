@@ -14,6 +14,7 @@ internal static class StatusJson
         ["problems"] = JsonOutput.List(status.Problems, JsonOutput.Of),
         ["questions"] = JsonOutput.List(status.Questions, JsonOutput.Of),
         ["backups"] = JsonOutput.List(status.Backups ?? [], JsonOutput.Of),
+        ["rehearsals"] = JsonOutput.List(status.Proofs, JsonOutput.Of),
         ["forecast"] = status.Survival is { } survival ? JsonOutput.Of(survival) : null,
     };
 

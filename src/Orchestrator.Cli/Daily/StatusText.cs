@@ -10,7 +10,7 @@ namespace Orchestrator.Cli.Daily;
 /// <param name="width">The width of the terminal, or 0.</param>
 internal sealed class StatusText(ClusterStatus status, TimeProvider time, int width)
 {
-    private const int MachinesShown = 8, ProblemsShown = 8;
+    private const int MachinesShown = 8, ProblemsShown = 8, ProofsShown = 4;
     private const long FreshMs = 120_000;
 
     public string Write()
@@ -19,7 +19,7 @@ internal sealed class StatusText(ClusterStatus status, TimeProvider time, int wi
         [
             status.Stack is null && status.Machines.Count <= MachinesShown ? WriteMachines(status.Machines) : "",
             status.Stack is null ? WriteStacks() : WriteServices(),
-            SumMachines() + SumBackups() + SumForecast(),
+            SumMachines() + SumBackups() + SumProofs() + SumForecast(),
             string.Concat(status.Questions.Take(ProblemsShown).Select(question => Write("?", question))),
             WriteProblems(),
         ];
@@ -80,6 +80,23 @@ internal sealed class StatusText(ClusterStatus status, TimeProvider time, int wi
         return Wrap(saved.Count == wanted.Count ? $"Backups: all are at most {age} old"
             : $"Backups: at most {age} old, but {wanted.Count - saved.Count} of {wanted.Count} are missing; "
                 + "`orc doctor` lists them");
+    }
+
+    // Those that have passed come last, and the oldest of them first.
+    private string SumProofs()
+    {
+        var all = status.Proofs.OrderBy(proof => (proof is { Error: "", Skipped: "" }, proof.AtMs)).ToList();
+        var shown = all.Take(ProofsShown).Select(Describe);
+        return all.Count == 0 ? "" : Wrap($"Rehearsed: {string.Join("; ", shown)}"
+            + (all.Count > ProofsShown ? $"; {all.Count - ProofsShown} more in `orc status STACK`" : ""));
+    }
+
+    private string Describe(BackupProof proof)
+    {
+        var last = proof.AtMs == 0 ? "never"
+            : $"{(proof.Error.Length > 0 ? "failed" : "passed")} {Text.Age(proof.AtMs, time)} ago, in "
+                + Amount.Time(proof.DurationMs);
+        return $"{proof.Stack} {last}{(proof.Skipped.Length > 0 ? $" (not rehearsed now: {proof.Skipped})" : "")}";
     }
 
     // A large cluster needs minutes for the forecasts of all its machines.

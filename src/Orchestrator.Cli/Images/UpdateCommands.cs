@@ -5,7 +5,6 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Status;
-using Orchestrator.Model.Updates;
 
 namespace Orchestrator.Cli.Images;
 
@@ -63,8 +62,7 @@ internal static class UpdateCommands
             return $"service {answer.Service} has the newest digest {Shorten(answer.Digest)} already";
         var together = answer.Together.Count == 0 ? "" : $", together with {string.Join(", ", answer.Together)}";
         return $"service {answer.Service} is updated to {Shorten(answer.Digest)}{together}"
-            + (answer.Snapshots.Count == 0 ? ""
-            : $"\n{UpdateSnapshots.Describe(answer.Snapshots)} brings back the data from before");
+            + string.Concat(answer.DataSteps.Select(step => $"\n{Text.OneLine(step)}"));
     }
 
     private static string DigestOf(ServiceImage image) => image.Status switch

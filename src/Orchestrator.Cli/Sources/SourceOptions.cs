@@ -39,6 +39,7 @@ internal sealed class SourceOptions
 
     private readonly Option<bool> _approve = Flag.Switch("--approve", "each plan waits for `orc git approve`"),
         _repair = Flag.Switch("--repair", "undo changes that were made by hand, except for rollbacks"),
+        _rehearse = Flag.Switch("--rehearse", "deploy a commit only if it first works on a copy of the data"),
         _keepFailed = Flag.Switch("--keep-failed", "do not roll back a stack after a commit has failed"),
         _previews = Flag.Switch("--previews", "make a preview for each pull request; it needs a token (beta)"),
         _previewForks = Flag.Switch("--preview-forks", "also for forks, without data and secrets (experimental)"),
@@ -55,8 +56,8 @@ internal sealed class SourceOptions
         Option[] all =
         [
             _branch, _tags, _directory, _stack, _files, _profiles, _envFiles, _adopt, _approve, _repair, _keepFailed,
-            _every, _timeout, _hostKey, _tokenFile, _user, _caFile, _allowHttp, _forge, _forgeUrl, _dashboardUrl,
-            _previews, _previewEnvFiles, _previewSops, _previewForks, _previewBots, _previewStatuses,
+            _rehearse, _every, _timeout, _hostKey, _tokenFile, _user, _caFile, _allowHttp, _forge, _forgeUrl,
+            _dashboardUrl, _previews, _previewEnvFiles, _previewSops, _previewForks, _previewBots, _previewStatuses,
         ];
         Array.ForEach(all, command.Add);
     }
@@ -97,6 +98,7 @@ internal sealed class SourceOptions
         settings.TimeoutMs = parse.GetValue(_timeout) ?? settings.TimeoutMs;
         settings.NeedsApproval = Given(parse, _approve) ?? settings.NeedsApproval;
         settings.RepairsDrift = Given(parse, _repair) ?? settings.RepairsDrift;
+        settings.Rehearses = Given(parse, _rehearse) ?? settings.Rehearses;
         settings.KeepsFailed = Given(parse, _keepFailed) ?? settings.KeepsFailed;
     }
 

@@ -108,7 +108,8 @@ internal static class SourceText
     private static IEnumerable<string> SwitchesOf(GitSource source) => new (bool IsOn, string Word)[]
     {
         (source.Settings.NeedsApproval, "approve"), (source.Settings.RepairsDrift, "repair"),
-        (source.Settings.KeepsFailed, "keep failed"), (source.Keys.HasToken, "token"),
+        (source.Settings.Rehearses, "rehearse"), (source.Settings.KeepsFailed, "keep failed"),
+        (source.Keys.HasToken, "token"),
         (source.Keys.HasWebhook, "webhook"), (source.Settings.Previews, "previews"),
         (source.Settings.PreviewsUseSops, "preview sops"), (source.Settings.PreviewsForks, "preview forks"),
         (source.Settings.PreviewsPostStatuses, "preview statuses"),

@@ -26,11 +26,9 @@ internal static class ApplyCommand
         var node = BuildPlace.Option();
         var expected = Flag.Number(
             "--expect-revision", "refuse if the stack has changed since this revision; 0 means that it must be new");
-        command.Add(expected);
-        command.Add(build);
-        command.Add(noBuild);
-        command.Add(progress);
-        command.Add(node);
+        var rehearse = Flag.Switch("--rehearse", "deploy only if the release first works on a copy of the data");
+        foreach (var option in new Option[] { expected, build, noBuild, progress, node, rehearse })
+            command.Add(option);
         var consent = new ConsentOptions();
         consent.AddTo(command);
         waiting.AddTo(command);
@@ -56,6 +54,8 @@ internal static class ApplyCommand
             request.Preview = preview;
             if (revision is not null)
                 request.ExpectedRevision = revision.Value;
+            if (parse.GetValue(rehearse))
+                AskForRehearsal(session, request, waiting.LimitOf(parse));
             var answer = await apply.SendAsync(request, cancellation);
             var (stack, sent) = (request.Spec.Name, answer.Files);
             var change = Print(session, stack, answer) with { Judged = scope?.Services };
@@ -66,6 +66,12 @@ internal static class ApplyCommand
                 await OfferedProject.CheckArrivalAsync(session, request, sent, cancellation);
             return code;
         });
+    }
+
+    private static void AskForRehearsal(Session session, ApplyStackRequest request, TimeSpan? limit)
+    {
+        (request.Rehearses, request.RehearsalTimeoutMs) = (true, (long)(limit?.TotalMilliseconds ?? 0));
+        session.Error.WriteLine($"rehearsing the changes of stack {request.Spec.Name} on a copy of its data");
     }
 
     private static ulong? ReadRevision(long? revision) => revision < 0
@@ -79,6 +85,8 @@ internal static class ApplyCommand
         // The spec contains the values of environment variables, and JSON output often ends up in logs.
         (answer.Resolved, answer.Files) = (null, null);
         session.Warn(answer.Warnings);
+        if (!session.Json)
+            session.Out.Write(string.Concat(answer.DataSteps.Select(step => $"{Text.OneLine(step)}\n")));
         session.Out.Write(
             session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(stack, answer.Actions));
         if (!session.Json && answer.Preview is { } preview)

@@ -54,6 +54,8 @@ internal static class StackCommands
             yield return change;
         if (apply.Rollback)
             yield return apply.Failure is { } failure ? $"(rollback, because {failure.Reason})" : "(rollback)";
+        if (apply.Saved is not null)
+            yield return "(data saved first)";
         if (apply.Failed)
             yield return "(failed)";
     }
@@ -63,13 +65,18 @@ internal static class StackCommands
         var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true) { ListsAddresses = true });
         var to = Flag.Number("--to", "a number from `orc stack history` [the last earlier one that was up]");
         var (consent, opens) = (new ConsentOptions(), RolloutCommands.OpenRoutes());
-        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to, opens };
+        var data = new DataRollbackOption(consent);
+        var command = new Command("rollback", "Return a whole stack to an earlier apply")
+        {
+            stack, to, opens, data.Option,
+        };
         consent.AddTo(command);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>
         {
             var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
             var request = new RevertStackRequest { Stack = name, Number = number, OpensRoutes = parse.GetValue(opens) };
+            await data.ReadAsync(session, parse, request, stop);
             var change = await RevertAsync(session, parse, consent, request, stop);
             return await waiting.WaitAsync(session, parse, name, change, stop);
         });

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Status;
@@ -25,17 +26,47 @@ internal sealed class ClusterRestoreCommand
     private readonly Option<long> _at =
         LogOptionSet.Time("--at", "take the last backups up to this time, also those of removed volumes");
 
+    private readonly Option<string?> _preview = Flag.Text(
+        "--preview", "NAME", "start the backups as a closed copy beside the stack, which stays as it is");
+
+    private readonly Option<long?> _life = Flag.Milliseconds("--preview-for", "that copy ends after this time [7d]");
+
     private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
 
     public Command Create(Shell shell)
     {
         var command = new Command("restore", "Bring lost volumes, images and project files back from their backups")
         {
-            _stack, _replace, _at, _yes,
+            _stack, _replace, _at, _preview, _life, _yes,
         };
         _waiting.AddTo(command);
         return shell.OnDestructive(
-            command, (dryRun, parse) => dryRun.AskAsync(api => api.RestoreClusterAsync, RequestOf(parse)), RunAsync);
+            command,
+            (dryRun, parse) => parse.GetValue(_preview) is null
+                ? dryRun.AskAsync(api => api.RestoreClusterAsync, RequestOf(parse))
+                : throw new RefusedException("--preview replaces nothing, so it has no --dry-run", ExitCode.Usage),
+            (session, parse, stop) => (parse.GetValue(_preview) ?? (object?)parse.GetValue(_life)) is null
+                ? RunAsync(session, parse, stop) : PreviewAsync(session, parse, stop));
+    }
+
+    private async Task<int> PreviewAsync(Session session, ParseResult parse, CancellationToken stop)
+    {
+        var (asked, name) = (RequestOf(parse), parse.GetValue(_preview));
+        // With an unset variable as the name, the next option would be taken for it.
+        if (name is null or ['-', ..] || asked is { Stack: "" } or { Replaces: true })
+            throw new RefusedException(
+                "a copy needs a STACK and --preview NAME, and it excludes --replace", ExitCode.Usage);
+        var request = new RestoreAsPreviewRequest
+        {
+            Stack = asked.Stack, Name = name, AtMs = asked.AtMs, LivesMs = parse.GetValue(_life) ?? 0,
+        };
+        var answer = await session.Api.RestoreAsPreviewAsync(request, cancellationToken: stop);
+        var (stack, change) = (answer.Resolved.Name, AppliedChange.Of(answer));
+        answer.Resolved = null;
+        session.Warn(answer.Warnings);
+        session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(answer))
+            : $"{Text.OneLine(answer.DataSteps[0])}\n{PreviewCommands.Describe(answer.Preview)}");
+        return await _waiting.WaitAsync(session, parse, stack, change, stop);
     }
 
     // The time 0 would mean the newest backups.

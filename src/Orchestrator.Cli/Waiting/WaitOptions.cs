@@ -34,13 +34,16 @@ internal sealed class WaitOptions(bool waitsByDefault)
 
     public bool Waits(ParseResult parse) => waitsByDefault ? !parse.GetValue(_detach) : parse.GetValue(_wait);
 
+    /// <summary>Returns null without --timeout.</summary>
+    public TimeSpan? LimitOf(ParseResult parse) =>
+        parse.GetResult(_timeout) is { Implicit: false } ? parse.GetValue(_timeout) : null;
+
     public Task<int> WaitAsync(
         Session session, ParseResult parse, string stack, AppliedChange change, CancellationToken cancellation,
         Func<Verdict, CancellationToken, Task>? afterFailure = null)
     {
-        var limit = parse.GetResult(_timeout) is { Implicit: false } ? parse.GetValue(_timeout) : (TimeSpan?)null;
         return !Waits(parse) ? Task.FromResult(ExitCode.Done)
-            : new StackWait(session, stack, change, limit, parse.GetValue(_settle))
+            : new StackWait(session, stack, change, LimitOf(parse), parse.GetValue(_settle))
             {
                 ListsAddresses = ListsAddresses, AfterFailure = afterFailure,
             }.RunAsync(cancellation);

@@ -62,6 +62,7 @@ internal static class ServiceWriter
         { "every", Time(update.EveryMs) },
         { "window", update.Window },
         { "time_zone", update.TimeZone },
+        { "rehearse", update.Rehearse },
     }.OrTrue;
 
     private static YamlNode? Sleep(SleepSpec? sleep) => sleep is null ? null : new Section

@@ -58,7 +58,7 @@ internal static class StackWriter
     private static YamlMapping Preview(PreviewSettings settings) => new Section
     {
         { "domain", settings.Domain }, { "tls", settings.Tls }, { "lives", Time(settings.LivesMs) },
-        { "without", Several(settings.Without) }, { "clean", settings.Clean },
+        { "without", Several(settings.Without) }, { "clean", settings.Clean }, { "check", settings.Check },
         { "outside", !settings.HasOutside ? null : settings.Outside ? Nodes.True : Nodes.False },
     }.Node;
 

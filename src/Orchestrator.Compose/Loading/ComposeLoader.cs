@@ -6,6 +6,7 @@ using Orchestrator.Compose.Stacks;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Loading;
@@ -211,7 +212,7 @@ public static class ComposeLoader
         StackReader.Read(whole, draft);
         if (report.HasErrors)
             return root;
-        CheckCleaningJob(draft, whole);
+        ReadJobsOfCopies(draft, whole);
         report.Notes.DropUnusedMissing();
         return root;
     }
@@ -220,10 +221,13 @@ public static class ComposeLoader
         key != "version" && (key != "name" || request.StackName is null);
 
     // With a misspelt name, the job would run in the parent. An exported file lacks it, because no parent has it.
-    private static void CheckCleaningJob(StackDraft draft, Field root)
+    private static void ReadJobsOfCopies(StackDraft draft, Field root)
     {
         if (CleaningJobs.FindError(draft.Spec) is { } error
             && !(draft.KeepsStored && CleaningJobs.Find(draft.Spec) is null))
             root.Nearest("x-orc-preview/clean").Refuse(error);
+        if (CheckJobs.FindError(draft.Spec) is { } wrong)
+            root.Nearest("x-orc-preview/check").Refuse(wrong);
+        CheckJobs.Rest(draft.Spec);
     }
 }

@@ -20,7 +20,8 @@ internal static partial class Profiles
     {
         if (root.Entries.FirstOrDefault(e => e.Key == "services") is not { Key: not null, Value: YamlMapping services } section)
             return root;
-        var active = services.Entries.Where(s => IsActive(s, asked, report) || s.Key == CleaningJobIn(root)).ToList();
+        var active = services.Entries.Where(s => IsActive(s, asked, report) || JobsOfCopies(root).Contains(s.Key))
+            .ToList();
         foreach (var service in services.Entries.Except(active))
             inactive.Add(service.Key);
         if (active.Count == 0 && inactive.Count > 0 && !report.HasErrors)
@@ -46,13 +47,13 @@ internal static partial class Profiles
         orderby named.Key
         select named.Key;
 
-    // A profile keeps other tools from running this job. We remove it later, unless the stack is a preview with data.
-    private static string? CleaningJobIn(YamlMapping root) =>
-        (from section in root.Entries
-         where section.Key == "x-orc-preview"
-         from key in (section.Value as YamlMapping)?.Entries ?? []
-         where key.Key == "clean"
-         select (key.Value as YamlScalar)?.Value).FirstOrDefault();
+    // A profile keeps other tools from running these jobs. The cluster runs them only on copies of the data.
+    private static IEnumerable<string?> JobsOfCopies(YamlMapping root) =>
+        from section in root.Entries
+        where section.Key == "x-orc-preview"
+        from key in (section.Value as YamlMapping)?.Entries ?? []
+        where key.Key is "clean" or "check"
+        select (key.Value as YamlScalar)?.Value;
 
     private static bool IsActive(YamlEntry service, IReadOnlyCollection<string> asked, Report report)
     {

@@ -13,6 +13,7 @@ internal static class UpdateReader
         { "min_age", (f, u) => u.MinAgeMs = ReadTime(f, 0, UpdateSpecs.AgeMsMax, "0s to 365d") },
         { "every", (f, u) => u.EveryMs = ReadTime(f, UpdateSpecs.EveryMsMin, UpdateSpecs.EveryMsMax, "1m to 7d") },
         { "window", ReadWindow },
+        { "rehearse", (f, u) => u.Rehearse = f.Flag() ?? false },
         { "time_zone", (f, u) => u.TimeZone = f.Text("a time zone such as Europe/Berlin") ?? "" },
     };
 

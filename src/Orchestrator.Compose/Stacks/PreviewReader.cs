@@ -17,6 +17,7 @@ internal static class PreviewReader
         { "without", ReadWithout },
         { "outside", (f, s) => s.Spec.Preview.Outside = f.Flag() ?? false },
         { "clean", (f, s) => s.Spec.Preview.Clean = f.Text("the name of a job") ?? "" },
+        { "check", (f, s) => s.Spec.Preview.Check = f.Text("the name of a job") ?? "" },
     };
 
     public static void Read(Field field, StackDraft stack)

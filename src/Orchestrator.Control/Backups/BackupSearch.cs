@@ -110,6 +110,16 @@ internal sealed class BackupSearch(Cluster cluster, DataKey? key, DateTimeOffset
         VolumeSchedule schedule, string wanted, CancellationToken cancellation) =>
         (await ListCandidatesAsync(schedule, wanted, cancellation))[0];
 
+    /// <summary>Finds a backup that the state names.</summary>
+    /// <param name="schedule">A text such as "shop_data@worker-2". A move of the volume may have changed it since.
+    /// </param>
+    public Task<StoredPart> FindNamedAsync(string schedule, string backup, CancellationToken cancellation) =>
+        FindAloneAsync(
+            FindSchedule(backup)
+                ?? cluster.VolumeSchedules.FirstOrDefault(each => VolumeSchedules.NameOf(each) == schedule)
+                ?? throw Refusals.NotFound($"the schedule of {schedule} has ended, so {backup} cannot be read"),
+            backup, cancellation);
+
     /// <summary>Finds a backup like <see cref="FindAloneAsync"/>, followed by those that were made with it.</summary>
     public async Task<List<StoredPart>> FindTogetherAsync(
         VolumeSchedule schedule, string wanted, CancellationToken cancellation)

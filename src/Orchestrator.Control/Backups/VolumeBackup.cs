@@ -37,6 +37,9 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
     /// <summary>The other volumes that must keep the same moments.</summary>
     public IReadOnlyList<VolumeSchedule> Peers { private get; init; } = [];
 
+    /// <inheritdoc cref="VolumeRetention.Kept"/>
+    public IReadOnlyCollection<string> Kept { private get; init; } = [];
+
     /// <summary>Runs a command in a replica, given its flag and its words.</summary>
     public Func<string, IReadOnlyList<string>, CancellationToken, Task>? RunCommand { private get; init; }
 
@@ -138,7 +141,7 @@ internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, Bac
     public Task PruneAsync(bool isGood, CancellationToken cancellation)
     {
         var attempt = IsFirst && !isGood ? Name : schedule.Record.Failed?.Name ?? "";
-        var retention = new VolumeRetention(cluster, schedule, secrets, At) { Peers = Peers };
+        var retention = new VolumeRetention(cluster, schedule, secrets, At) { Peers = Peers, Kept = Kept };
         return AtPlaceAsync(() => retention.PruneAsync(Place, attempt, isGood, cancellation));
     }
 

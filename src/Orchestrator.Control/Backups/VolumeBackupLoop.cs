@@ -38,10 +38,16 @@ internal sealed class VolumeBackupLoop(LeaderWork work, VolumeBackupRuns runs, I
     /// results.</summary>
     public async Task SaveCoveredAsync(CancellationToken cancellation)
     {
-        var sinceMs = NowMs;
         await CoverAsync(cancellation);
-        foreach (var schedule in work.Store.State.Cluster!.VolumeSchedules.Where(each => each.OfCluster))
-            while (FindUnsaved(schedule, sinceMs) is [_, ..] round)
+        await SaveAsync(each => each.OfCluster, cancellation);
+    }
+
+    /// <summary>Makes new backups by some schedules, and returns when that has ended.</summary>
+    public async Task SaveAsync(Func<VolumeSchedule, bool> isWanted, CancellationToken cancellation)
+    {
+        var sinceMs = NowMs;
+        foreach (var schedule in work.Store.State.Cluster!.VolumeSchedules.Where(isWanted))
+            while (FindUnsaved(schedule, sinceMs, isWanted) is [_, ..] round)
                 await (TryStart(round, SaveAsync, cancellation) ?? Task.Delay(BusyPause, work.Clock, cancellation));
     }
 
@@ -71,11 +77,11 @@ internal sealed class VolumeBackupLoop(LeaderWork work, VolumeBackupRuns runs, I
     private Task SaveAsync(SavedGroup group, MomentSeat? seat, CancellationToken cancellation) =>
         runs.MakeAndRecordAsync(group.Schedules, cancellation, seat);
 
-    private List<SavedGroup> FindUnsaved(VolumeSchedule earlier, long sinceMs)
+    private List<SavedGroup> FindUnsaved(VolumeSchedule earlier, long sinceMs, Func<VolumeSchedule, bool> isWanted)
     {
         var state = work.Store.State;
         return VolumeSchedules.Find(state.Cluster!, earlier.Volume, earlier.Node) is { } schedule
-            ? new BackupRounds(state).FindUnsaved(schedule, sinceMs) : [];
+            ? new BackupRounds(state).FindUnsaved(schedule, sinceMs, isWanted) : [];
     }
 
     private async Task CoverAsync(CancellationToken cancellation)

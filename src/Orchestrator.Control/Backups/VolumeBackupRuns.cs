@@ -125,6 +125,7 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
             RunCommand = BackupCommands.For(work.Store.State, schedule, work.Streams) is { } commands
                 ? commands.RunAsync : null,
             Seat = seat, Peers = KeptPeriods.PeersOf(work.Store.State, schedule),
+            Kept = [.. DataSaves.Kept(work.Store.State, now.ToUnixTimeMilliseconds()).Select(saved => saved.Backup)],
         };
 
     // The report names the last attempt that was stored, so that the next backup deletes it. The pause before the next

@@ -18,6 +18,9 @@ internal sealed class VolumeRetention(
     /// <summary>The other volumes that are saved at the same moments.</summary>
     public IReadOnlyList<VolumeSchedule> Peers { private get; init; } = [];
 
+    /// <summary>The names of backups that stay in any case, because they were made before a release.</summary>
+    public IReadOnlyCollection<string> Kept { private get; init; } = [];
+
     private IEnumerable<BackupPlan> Plans => Peers.Select(peer => peer.Record.Plan).Append(_plan);
 
     /// <param name="attempt">The name of a stored backup that has failed, or empty.</param>
@@ -54,7 +57,7 @@ internal sealed class VolumeRetention(
         var calendar = new CalendarRetention(Plans.Max(plan => plan.KeepWeekly), Plans.Max(plan => plan.KeepMonthly));
         var moments = calendar.Choose([_names.TimesOf(names, _id, madeAt), .. ofPeers]);
         return _names.Outdated(names, _id, _plan.Keep, madeAt).Except(LastOfEachPeriod(names).Take(_plan.Keep - 1))
-            .Where(name => !moments.Contains(BackupNames.TimeOf(name)));
+            .Where(name => !moments.Contains(BackupNames.TimeOf(name)) && !Kept.Contains(name));
     }
 
     // One list serves all peers, because a stack may have many volumes. Peers in another place are not seen.

@@ -14,6 +14,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -69,6 +70,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             Findings = { FindPresent(work) },
             Questions = { DataReminders.Of(state) },
             Backups = { DataBackups.Of(state) },
+            Proofs = { Proofs.Of(state) },
             Survival = work.Get<ForecastLoop>().Newest,
         };
     }
@@ -98,6 +100,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             },
             Questions = { DataReminders.Of(state), RebootChecks.Of(nodes, await servers) },
             Backups = { DataBackups.Of(state) },
+            Proofs = { Proofs.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };
     }

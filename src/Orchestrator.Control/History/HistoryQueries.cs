@@ -4,6 +4,7 @@ using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
@@ -74,8 +75,12 @@ internal sealed class HistoryQueries(
         void Take(Node node, FoundLines part)
         {
             found.Missed.Add(part.Missed.Take(3).Select(reason => $"{node.Hostname}: {reason}"));
-            var shown = part.Lines.Where(
-                line => line.TimeNs / NanosecondsPerMs >= FirstShownMs(caller, line.ReplicaName.Split('/')[0]));
+            var shown = from line in part.Lines
+                        let stack = line.ReplicaName.Split('/')[0]
+                        let needed = RehearsalRights.Needed(store.State, Right.Logs, stack)
+                        where line.TimeNs / NanosecondsPerMs >= FirstShownMs(caller, stack)
+                            && (needed.Stack == stack || caller.Rights.Has(needed.Right, needed.Stack))
+                        select line;
             newest.Add(new FoundLines { Lines = { shown }, HasOlder = part.HasOlder });
         }
     }

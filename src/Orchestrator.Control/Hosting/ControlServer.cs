@@ -17,6 +17,7 @@ using Orchestrator.Control.Networks;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Control.PreviewCopies;
 using Orchestrator.Control.Previews;
+using Orchestrator.Control.Rehearsals;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Replicas;
 using Orchestrator.Control.Roles;
@@ -51,7 +52,7 @@ public sealed class ControlServer : IAsyncDisposable
     private static readonly Action<LeaderWork>[] s_leading =
     [
         ReplicaMethods.Lead, NodeMethods.Lead, ImageMethods.Lead, RouteMethods.Lead,
-        VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead,
+        VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead, RehearsalMethods.Lead,
     ];
 
     private readonly ServerDirectory _directory;
@@ -286,6 +287,7 @@ public sealed class ControlServer : IAsyncDisposable
         var nodeLogins = new NodeLogins(_store, registries);
         NodeMethods.Bind(api, parts, logins, nodeLogins);
         PreviewMethods.Bind(api, parts);
+        RehearsalMethods.Bind(api, parts);
         RelayMethods.Bind(api, parts, relay, nodeLogins);
         ReplicaMethods.Bind(api, parts);
         RouteMethods.Bind(api, parts);

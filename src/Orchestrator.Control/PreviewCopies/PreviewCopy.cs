@@ -35,14 +35,15 @@ internal sealed class PreviewCopy(LeaderWork work, string stack, ulong madeRevis
         var preview = state.Stacks.GetValueOrDefault(stack);
         if (preview?.PreviewData is not { } data || data.MadeRevision != madeRevision)
             return true;
-        var plan = CopyPlan.Create(state, preview);
+        // The files of backups need no step on the parent's nodes.
+        var plan = data.Volumes[0].Backup.Length > 0 ? new CopyPlan([]) : CopyPlan.Create(state, preview);
         if (plan.Obstacle is { } obstacle)
             return await (plan.IsHopeless ? FailAsync(obstacle) : DelayAsync(obstacle));
         using var limit = new TimeLimit(s_patience, work.Settings.Time, cancellation);
         try
         {
             await DelayAsync("");
-            return await CopyAsync(plan, limit.Token);
+            return await CopyAsync(plan, data, limit.Token);
         }
         catch (Exception) when (limit.IsExpired)
         {
@@ -56,10 +57,10 @@ internal sealed class PreviewCopy(LeaderWork work, string stack, ulong madeRevis
     }
 
     // Nodes delete the arrivals that the state does not name after the transfer.
-    private async Task<bool> CopyAsync(CopyPlan plan, CancellationToken cancellation)
+    private async Task<bool> CopyAsync(CopyPlan plan, PreviewData data, CancellationToken cancellation)
     {
         using var transfer = work.Get<RunningTransfers>().Begin(work.Store.State);
-        var arrivals = new List<PreviewArrival>();
+        var arrivals = plan.Steps.Count == 0 ? await new BackupCopy(work, transfer).RunAsync(data, cancellation) : [];
         foreach (var step in plan.Steps)
             arrivals.AddRange(await new StepCopy(work, transfer, step).RunAsync(cancellation));
         if (!plan.IsCurrent(work.Store.State))

@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Volumes;
@@ -10,14 +9,12 @@ namespace Orchestrator.Control.PreviewCopies;
 /// <summary>Carries out one step of a <see cref="CopyPlan"/>.</summary>
 internal sealed class StepCopy(LeaderWork work, RunningTransfers.Transfer transfer, CopyStep step)
 {
-    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_standbyPatience = TimeSpan.FromSeconds(10);
-
     private readonly VolumeStreams _streams = new VolumeStreams(work.Streams);
 
     public async Task<List<PreviewArrival>> RunAsync(CancellationToken cancellation)
     {
-        var snapshot = await AwaitSnapshotAsync(cancellation);
+        // If the standby lags, the owner makes the copy.
+        var snapshot = step.Group is null ? null : await new FreshSnapshot(work, step.Group).AwaitAsync(cancellation);
         var (node, target) = snapshot is null ? (step.Owner, step.Target) : (step.Group!.Standby!, step.Group.Standby!);
         var call = new VolumeCall
         {
@@ -42,36 +39,12 @@ internal sealed class StepCopy(LeaderWork work, RunningTransfers.Transfer transf
         NewArrival = transfer.NewArrival(),
     };
 
-    /// <returns>Null if there is no standby or it lags. The owner makes the copy then.</returns>
-    private async Task<string?> AwaitSnapshotAsync(CancellationToken cancellation)
-    {
-        var (time, sinceMs) = (work.Settings.Time, work.Clock.ClusterMs);
-        for (var began = time.GetTimestamp(); step.Group is not null && time.GetElapsedTime(began) < s_standbyPatience;)
-        {
-            if (step.FindSnapshot(work.Sessions.Standbys(), sinceMs) is { } snapshot)
-                return snapshot;
-            foreach (var (service, _) in step.Group.Members)
-                work.Get<SnapshotRequests>().Ask(service.Id.Split('@')[0]);
-            await Task.Delay(s_poll, time, cancellation);
-        }
-        return null;
-    }
-
     private async Task<string> SendAsync(string name, string arrival, CancellationToken cancellation)
     {
         var read = new VolumeCall { Name = name, Arrival = arrival, ReadsArrival = true };
         var sent = transfer.NewArrival();
-        await new NodeToNode(_streams, step.Owner, step.Target, new TransferProgress(new Unwatched()))
+        await new NodeToNode(_streams, step.Owner, step.Target, TransferProgress.Unwatched())
             .RunAsync(read, sent, () => Task.CompletedTask, cancellation);
         return sent;
-    }
-
-    private sealed class Unwatched : IServerStreamWriter<VolumeProgress>
-    {
-        public WriteOptions? WriteOptions { get; set; }
-
-        public Task WriteAsync(VolumeProgress message) => Task.CompletedTask;
-
-        public Task WriteAsync(VolumeProgress message, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

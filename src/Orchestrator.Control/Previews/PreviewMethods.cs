@@ -6,6 +6,7 @@ using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Previews;
@@ -47,7 +48,8 @@ internal static class PreviewMethods
         var state = parts.Store.State;
         if (state.Stacks.GetValueOrDefault(stack) is not { Preview: not null } preview)
             throw Refusals.NotFound($"there is no preview {stack}; `orc preview ls` lists them");
-        caller.Need(PreviewRules.RightForPassword(preview), stack);
+        var needed = RehearsalRights.Needed(state, PreviewRules.RightForPassword(preview), stack);
+        caller.Need(needed.Right, needed.Stack);
         return new PreviewSecrets(state, stack, isTrusted: false, parts.Key).FindLogin()
             ?? throw Refusals.Precondition($"preview {stack} has no routes, and so no password");
     }

@@ -69,6 +69,19 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
     public PreviewLogin? FindLogin() => Open(Find(stack, PreviewRoutes.Secret)) is not { } users ? null
         : new PreviewLogin { User = User, Password = Encoding.UTF8.GetString(users, Comment.Length, PasswordLength) };
 
+    /// <summary>Gives the routes of a preview whose other secrets have their versions a new password.</summary>
+    /// <returns>The secret with that password, if the preview has routes.</returns>
+    public static IEnumerable<Secret> SealLogin(StackSpec spec, DataKey key)
+    {
+        if (spec.Secrets.FirstOrDefault(secret => secret.Name == PreviewRoutes.Secret) is not { } users)
+            return [];
+        var made = key.Seal(SecretKind.Secret, spec.Name, users.Name, CreateUsers(), false);
+        users.Version = made.Version;
+        foreach (var route in spec.Services.SelectMany(service => service.Http))
+            route.Options.BasicAuth.Users.Version = made.Version;
+        return [made];
+    }
+
     // Nodes skip the comment, from which the servers read the password.
     private static byte[] CreateUsers()
     {

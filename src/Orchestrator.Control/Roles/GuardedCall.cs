@@ -4,6 +4,7 @@ using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 
@@ -67,16 +68,19 @@ internal sealed class GuardedCall(
         var (rights, stack) = (_caller.Rights, _record.Stack = FindStack(request, right));
         if (!rights.HasAnywhere(right) && stack == Rights.Cluster)
             throw _caller.Lacks(right);
+        var needed = RehearsalRights.Needed(store.State, right, stack);
         if (!row.IsList)
-            _caller.Need(right, stack);
+            _caller.Need(needed.Right, needed.Stack);
         var reachesAll = rights.OwnsCluster || (stack == Rights.Cluster && rights.Has(right, stack));
         return _caller with
         {
             Stack = stack,
-            Reaches = reachesAll ? null : other =>
-                row.IsList ? rights.Has(right, other) : other == stack,
+            Reaches = reachesAll ? null : other => row.IsList ? Has(rights, right, other) : other == stack,
         };
     }
+
+    private bool Has(Rights rights, Right right, string stack) =>
+        RehearsalRights.Needed(store.State, right, stack) is var needed && rights.Has(needed.Right, needed.Stack);
 
     private string FindStack(IMessage request, Right right)
     {

@@ -61,7 +61,8 @@ internal static class MethodTable
         OnStack<UploadFilesRequest>("ProjectUploads/Upload", Deploy, (r, _) => r.Stack, r => $"upload {r.Path}"),
         OnStack<RotateSecretRequest>(
             "Api/RotateSecret", Deploy, (r, _) => r.Stack, r => $"rotate secret {r.Stack}/{r.Name}"),
-        OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}"),
+        OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}")
+            with { RightFor = request => request is RevertStackRequest { WithData: true } ? Own : null },
         OnStack<RemoveStackRequest>("Api/RemoveStack", Deploy, (r, _) => r.Name, r => $"remove stack {r.Name}"),
         // The new name decides who has the data, and which demands hold.
         OnCluster<RenameStack>("Api/RenameStack", Own, r => $"rename stack {r.Name} to {r.To}"),
@@ -182,6 +183,10 @@ internal static class MethodTable
             r => $"restore {(r.Backup.Length > 0 ? $"backup {r.Backup}" : "a backup")} of volume {r.Schedule?.Volume}"
                 + (r.To.Length > 0 ? $" to {r.To}" : "")),
         // A schedule names a directory of the servers, or an address that they call.
+        OnStack<RestoreAsPreviewRequest>("Api/RestoreAsPreview", Own, (r, _) => r.Stack,
+            r => $"restore stack {r.Stack} as preview {r.Name}"),
+        First(OnStack<RehearseBackupsRequest>("Api/RehearseBackups", Own, (r, _) => r.Stack,
+            r => $"rehearse the backups of stack {r.Stack}")),
         First(OnCluster<ScheduleVolumeRequest>("Api/ScheduleVolumeBackups", Own,
             r => $"change the schedule of backups of volume {r.Schedule?.Volume}")),
     ];

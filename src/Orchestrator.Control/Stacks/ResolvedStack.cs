@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Checks;
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -62,6 +63,15 @@ internal sealed record ResolvedStack(
 
     /// <summary>The services that get new replicas, although their specs do not ask for that.</summary>
     public IReadOnlyList<Service> Restarted => [.. Scope?.FindRestarted(Spec) ?? []];
+
+    /// <summary>True if the spec must first come up on a copy of the data.</summary>
+    public bool Rehearses { get; init; }
+
+    /// <summary>The time in which that copy must be up. Null means the usual limits of an apply.</summary>
+    public TimeSpan? RehearsalLimit { get; init; }
+
+    /// <summary>Null unless a rollback also brings the data of this moment.</summary>
+    public SavedMoment? Moment { get; init; }
 
     public Consent Consent { get; init; } = Consent.None;
 

@@ -1,6 +1,8 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
+using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
+using Orchestrator.Control.Rehearsals;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Findings;
@@ -9,6 +11,7 @@ using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -17,7 +20,7 @@ namespace Orchestrator.Control.Stacks;
 
 /// <summary>Plans, applies, rolls back and removes stacks.</summary>
 internal sealed class StackCalls(
-    ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver)
+    ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver, ServerParts parts)
 {
     private readonly ExpectedApplies _expected = new(store);
 
@@ -96,6 +99,8 @@ internal sealed class StackCalls(
             Way = way,
             Consent = new Consent(request.Accept),
             IsEdit = request.KeepsStored,
+            Rehearses = request.Rehearses,
+            RehearsalLimit = Watches.LimitOf(request.RehearsalTimeoutMs),
             // The kept services must not undo a change that has come since they were read.
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : hints.Scope?.Revision,
         };
@@ -113,11 +118,16 @@ internal sealed class StackCalls(
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, consent) = (store.State, new Consent(request.Accept));
-        var target = EarlierApplies.Choose(state, AppliesOf(state, request.Stack), request.Number);
+        var (moment, unsaved) = request.WithData
+            ? SavedMoment.Choose(AppliesOf(state, request.Stack), request.Number) : (null, "");
+        if (unsaved.Length > 0)
+            throw Refusals.Precondition(unsaved);
+        var target = EarlierApplies.Choose(
+            state, AppliesOf(state, request.Stack), moment?.Programs.Number ?? request.Number);
         var apply = target.Apply
             ?? throw (target.NeedsChoice ? Refusals.Precondition(target.Obstacle) : Refusals.NotFound(target.Obstacle));
         var plan = new WayBack(state, apply) { OpensRoutes = request.OpensRoutes }.Plan();
-        var stack = ResolveReturn(state, apply, plan, caller) with { Consent = consent };
+        var stack = ResolveReturn(state, apply, plan, caller) with { Consent = consent, Moment = moment };
         return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
 
@@ -196,10 +206,14 @@ internal sealed class StackCalls(
         };
         change.Operations.Add(stack.Restarted.Select(service => RestartOf(service, stack, caller)));
         change.Operations.Add(stack.Scope?.Sequels ?? []);
-        var consent = stack.Consent with { Facts = stack.Facts };
-        var passed = await proposals.PassAsync(change, caller.Actor, consent, cancellation);
+        var consent = stack.Consent with { Facts = stack.Facts with { RestoresData = stack.Moment is not null } };
+        var guard = new ReleaseGuard(parts, stack, caller, made);
+        change.Operations.Add(await guard.PrepareAsync(change, actions, consent, cancellation));
+        var passed = stack.Moment is null ? await proposals.PassAsync(change, caller.Actor, consent, cancellation)
+            : await ReturnWithDataAsync(stack, change, consent, caller, cancellation);
         return new()
         {
+            DataSteps = { stack.Moment is { } moment ? [moment.Describe(proposals.NowMs)] : guard.Steps },
             Revision = passed.Revision, Actions = { actions }, Warnings = { passed.Warnings }, Files = stack.Files,
             Kept = { stack.Scope?.Kept.Keys ?? [] },
             Resolved = StackDemands.Raise(
@@ -211,6 +225,17 @@ internal sealed class StackCalls(
                 }
                 : null,
         };
+    }
+
+    private async Task<PassedChange> ReturnWithDataAsync(
+        ResolvedStack stack, Change change, Consent consent, Caller caller, CancellationToken cancellation)
+    {
+        caller.Actor.Call?.Action += ", with its data";
+        var trial = new Change { NowMs = proposals.NowMs, Operations = { change.Operations } };
+        await proposals.Gate.CheckAsync(trial, consent, cancellation);
+        var work = await parts.Leader.CurrentAsync(cancellation);
+        return await new SavedDataReturn(parts, work, stack.Spec.Name, stack.Moment!)
+            .RunAsync(change.Operations, consent, caller.Actor, cancellation);
     }
 
     private async Task<ScopedApply?> ReadScopeAsync(

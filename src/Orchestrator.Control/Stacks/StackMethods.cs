@@ -16,7 +16,7 @@ internal static class StackMethods
     {
         var resolver =
             new StackResolver(parts.Store, images, new(relay, parts.Key, parts.Time), parts.Key, parts.Leader);
-        var stacks = new StackCalls(parts.Store, parts.Proposals, images, resolver);
+        var stacks = new StackCalls(parts.Store, parts.Proposals, images, resolver, parts);
         parts.Proposals.Gate.AskNode = (node, request, stop) => NodeFindings.SurveyAsync(relay, node, request, stop);
         BindStacks(api, parts, stacks);
         BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));

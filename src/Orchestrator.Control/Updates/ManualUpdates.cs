@@ -1,7 +1,7 @@
+using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
-using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Updates;
@@ -11,8 +11,6 @@ namespace Orchestrator.Control.Updates;
 /// <summary>Answers <c>orc image update</c>.</summary>
 internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
 {
-    private static readonly TimeSpan s_snapshotPatience = TimeSpan.FromSeconds(60), s_poll = TimeSpan.FromSeconds(0.1);
-
     public async Task<UpdateImageResponse> UpdateAsync(
         UpdateImageRequest request, Caller caller, CancellationToken stop)
     {
@@ -37,12 +35,13 @@ internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
             var details = new UpdateImage { AppliedBy = caller.Name, Confined = caller.Actor.Confined };
             updates.Add(next.Update(state, member.Service, details));
         }
-        foreach (var part in updates.Select(each => each.UpdateImage))
-            part.Snapshots.Add(await AwaitSnapshotsAsync(state.Services[part.ServiceId], work, stop));
-        answer.Snapshots.Add(updates.SelectMany(each => each.UpdateImage.Snapshots));
+        var guarded = new GuardedUpdate(work, state, UpdateGroups.Join(updates));
+        var operations = await PrepareAsync(guarded, service, caller, stop);
+        answer.Snapshots.Add(operations[0].UpdateImage.Snapshots);
         answer.Together.Add(peers.Select(peer => peer.Id));
-        var update = UpdateGroups.Join(updates);
-        var result = await parts.Proposals.ProposeAsync(update, request.RequestId, caller.Actor, stop);
+        answer.DataSteps.Add(guarded.Steps);
+        var change = new Change { RequestId = request.RequestId, Operations = { operations } };
+        var result = await parts.Proposals.ProposeAsync(change, caller.Actor, stop);
         answer.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
         return answer;
     }
@@ -81,20 +80,17 @@ internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
     private static T Demand<T>(Service service, Found<T> found)
         where T : class => found.Value ?? throw Refusals.Precondition($"service {service.Id}: {found.Problem}");
 
-    private async Task<IReadOnlyList<UpdateSnapshot>> AwaitSnapshotsAsync(
-        Service service, LeaderWork work, CancellationToken stop)
+    private static async Task<List<Operation>> PrepareAsync(
+        GuardedUpdate update, Service service, Caller caller, CancellationToken stop)
     {
-        var (began, sinceMs) = (parts.Time.GetTimestamp(), work.Clock.ClusterMs);
-        while (true)
+        try
         {
-            work.Get<SnapshotRequests>().Ask(service.Id);
-            var found = UpdateSnapshots.Find(parts.Store.State, service, work.Sessions.Standbys(), sinceMs);
-            if (found.Obstacle is null)
-                return found.All;
-            if (parts.Time.GetElapsedTime(began) > s_snapshotPatience)
-                throw Refusals.Precondition($"service {service.Id}: {found.Obstacle}; `orc volume ls` shows the "
-                    + "standby, and an apply without x-orc-update needs no snapshot");
-            await Task.Delay(s_poll, parts.Time, stop);
+            return await update.PrepareAsync(stop);
+        }
+        catch (RpcException e) when (!stop.IsCancellationRequested)
+        {
+            var log = caller.Rights.Has(Right.Logs, service.Stack) ? update.Failure?.Log ?? [] : [];
+            throw Refusals.Precondition(string.Join('\n', log.Prepend($"service {service.Id}: {e.Status.Detail}")));
         }
     }
 }

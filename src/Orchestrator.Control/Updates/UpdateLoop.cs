@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Leading;
-using Orchestrator.Control.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -19,9 +19,13 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
     // Registries and standbys have short troubles often, and an update is in no hurry.
     private const long AlertAfterMs = 6 * 3_600_000;
 
+    // A further attempt copies all data of the stack again.
+    private const int PausesAfterConflict = 1, PausesAfterTrouble = 60, PausesAfterFailure = 24 * 60;
+
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, Obstacle> _obstacles = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Task> _updates = new(StringComparer.Ordinal);
 
     private long NowMs => work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -43,6 +47,9 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
         await work.Sessions.Returned.WaitAsync(stop);
         while (true)
         {
+            foreach (var (stack, ended) in _updates.Where(each => each.Value.IsCompleted).ToList())
+                if (_updates.Remove(stack))
+                    await ended;
             await RunRoundAsync(work.Store.State, stop);
             var pause = lookups.Pause < s_period ? lookups.Pause : Tick.Until(s_period, work.Clock);
             await Task.Delay(pause, work.Clock, stop);
@@ -59,13 +66,13 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
             await work.Proposals.TryProposeAsync([rollback], stop);
         foreach (var gone in _obstacles.Keys.Except(sources.Select(source => source.Service.Id)))
             _obstacles.TryRemove(gone, out _);
-        foreach (var stack in sources.GroupBy(source => source.Service.Stack))
+        foreach (var stack in sources.GroupBy(source => source.Service.Stack).Where(s => !_updates.ContainsKey(s.Key)))
         {
             var next = stack.Select(source => Decide(state, source)).OfType<Operation>().ToList();
             if (next.FindAll(operation => operation.NoteImage is not null) is [_, ..] notes)
                 await work.Proposals.TryProposeAsync(notes, stop);
             if (next.Find(operation => operation.UpdateImage is not null) is { } update)
-                await UpdateAsync(state.Services[update.UpdateImage.ServiceId], update, stop);
+                _updates[stack.Key] = UpdateAsync(state, update, stop);
         }
     }
 
@@ -91,6 +98,9 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
     private Operation? Examine(ClusterState state, ImageSource source, string digest)
     {
         var (service, updates) = (source.Service, new List<Operation>());
+        var tried = _obstacles.GetValueOrDefault(service.Id) is { RetryMs: > 0 } known ? known : null;
+        if (tried?.RetryMs > NowMs)
+            return null;
         var peers = UpdateGroups.PeersOf(state, service, isAutomatic: true)
             .Select(peer => new ImageSource(state, peer, work.Sessions.Images.Nodes, lookups));
         foreach (var member in peers.Prepend(source))
@@ -103,13 +113,14 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
                 return null;
             updates.Add(found.Update);
         }
-        _obstacles.TryRemove(service.Id, out _);
+        if (tried is null)
+            _obstacles.TryRemove(service.Id, out _);
         // The publisher may have withdrawn the digest since the last regular question.
         return Peek(source.FindDigestAsync(lookups.Pause + (2 * s_period)))?.Value == digest
             ? UpdateGroups.Join(updates) : null;
     }
 
-    private Prepared Prepare(ClusterState state, ImageSource source, string digest, bool isFirst)
+    private static Prepared Prepare(ClusterState state, ImageSource source, string digest, bool isFirst)
     {
         var service = source.Service;
         if (source.FindMissingPermit() is { } denied)
@@ -122,15 +133,34 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
             return new Prepared(Obstacle: "only other platforms have changed", IsHarmless: true);
         if ((next.FindObstacle(state, service) ?? source.FindMissingPermit(next)) is { } obstacle)
             return new Prepared(Obstacle: obstacle);
-        var sinceMs = work.Get<SnapshotRequests>().Ask(service.Id);
-        var snapshots = UpdateSnapshots.Find(state, service, work.Sessions.Standbys(), sinceMs);
-        var details = new UpdateImage { IsAutomatic = true, AppliedBy = User, Snapshots = { snapshots.All } };
-        return new Prepared(next.Update(state, service, details), snapshots.Obstacle);
+        return new Prepared(next.Update(state, service, new UpdateImage { IsAutomatic = true, AppliedBy = User }));
     }
 
-    private async Task UpdateAsync(Service service, Operation operation, CancellationToken stop)
+    // A rehearsal or a backup takes long, so the other stacks go on meanwhile.
+    private async Task UpdateAsync(ClusterState state, Operation operation, CancellationToken stop)
     {
-        var (update, image) = (operation.UpdateImage, service.Spec.Container.Image);
+        var (service, digest) = (state.Services[operation.UpdateImage.ServiceId], operation.UpdateImage.Digest);
+        var guarded = new GuardedUpdate(work, state, operation);
+        try
+        {
+            if (await ProposeAsync(service, await guarded.PrepareAsync(stop), stop))
+                _obstacles.TryRemove(service.Id, out _);
+            else
+                Hold(service, digest, "its stack has changed meanwhile", isHarmless: true, PausesAfterConflict);
+        }
+        catch (RpcException e) when (!stop.IsCancellationRequested)
+        {
+            var hasFailed = guarded.Failure?.Error is not null;
+            Hold(service, digest, e.Status.Detail, pauses: hasFailed ? PausesAfterFailure : PausesAfterTrouble);
+            // No time mends a digest that has failed, so its alert comes at once.
+            if (hasFailed && _obstacles.TryGetValue(service.Id, out var held))
+                _obstacles[service.Id] = held with { SinceMs = 0 };
+        }
+    }
+
+    private async Task<bool> ProposeAsync(Service service, List<Operation> operations, CancellationToken stop)
+    {
+        var (update, image) = (operations[0].UpdateImage, service.Spec.Container.Image);
         var after = string.Concat(update.Snapshots.Take(1).Select(first => $" after snapshot {first.Name}"));
         var ids = update.Together.Select(peer => peer.ServiceId).Prepend(service.Id).ToList();
         var action = $"update service {string.Join(", ", ids)}{after} to {image}@{update.Digest}";
@@ -139,16 +169,17 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
             AtMs = NowMs, User = User, Method = "Api/UpdateImage", Stack = service.Stack, Action = action,
         };
         var actor = new Actor(Actors.Leader) { Call = call };
-        if (await work.Proposals.TryProposeAsync([operation], stop, actor) is not { Refusal: null })
-            return;
-        ids.ForEach(work.Get<SnapshotRequests>().End);
+        if (await work.Proposals.TryProposeAsync(operations, stop, actor) is not { Refusal: null })
+            return false;
         work.Logger.LogInformation("x-orc-update: {Action}", action);
+        return true;
     }
 
-    private Operation? Hold(Service service, string digest, string reason, bool isHarmless = false)
+    private Operation? Hold(Service service, string digest, string reason, bool isHarmless = false, int pauses = 0)
     {
         var sinceMs = _obstacles.GetValueOrDefault(service.Id) is { IsHarmless: false } old ? old.SinceMs : NowMs;
-        _obstacles[service.Id] = new Obstacle(digest, reason, sinceMs, isHarmless);
+        var retryMs = pauses > 0 ? NowMs + (pauses * lookups.PauseMs) : 0;
+        _obstacles[service.Id] = new Obstacle(digest, reason, sinceMs, isHarmless, retryMs);
         return null;
     }
 
@@ -161,7 +192,7 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
         where T : class => answer.IsCompletedSuccessfully ? answer.Result : null;
 
     /// <param name="Digest">The digest that the service does not get; empty if the tag could not be looked up.</param>
-    private sealed record Obstacle(string Digest, string Text, long SinceMs, bool IsHarmless);
+    private sealed record Obstacle(string Digest, string Text, long SinceMs, bool IsHarmless, long RetryMs);
 
     /// <summary>The update of one service. It has neither value while the registry has not answered.</summary>
     private sealed record Prepared(Operation? Update = null, string? Obstacle = null, bool IsHarmless = false);

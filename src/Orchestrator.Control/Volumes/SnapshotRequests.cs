@@ -9,7 +9,7 @@ internal sealed class SnapshotRequests(LeaderClock clock)
     private const long LifeMs = 10_000;
 
     private readonly Lock _lock = new Lock();
-    private readonly Dictionary<string, (long FirstMs, long LastMs)> _requests = [];
+    private readonly Dictionary<string, long> _requests = [];
 
     public IReadOnlyList<string> ServiceIds
     {
@@ -17,28 +17,17 @@ internal sealed class SnapshotRequests(LeaderClock clock)
         {
             lock (_lock)
             {
-                foreach (var (id, _) in _requests.Where(request => IsOver(request.Value.LastMs)).ToList())
+                foreach (var (id, _) in _requests.Where(request => IsOver(request.Value)).ToList())
                     _requests.Remove(id);
                 return [.. _requests.Keys];
             }
         }
     }
 
-    /// <returns>The cluster's time since which the service waits.</returns>
-    public long Ask(string serviceId)
+    public void Ask(string serviceId)
     {
         lock (_lock)
-        {
-            var nowMs = clock.ClusterMs;
-            var goesOn = _requests.TryGetValue(serviceId, out var known) && !IsOver(known.LastMs);
-            return (_requests[serviceId] = (FirstMs: goesOn ? known.FirstMs : nowMs, LastMs: nowMs)).FirstMs;
-        }
-    }
-
-    public void End(string serviceId)
-    {
-        lock (_lock)
-            _requests.Remove(serviceId);
+            _requests[serviceId] = clock.ClusterMs;
     }
 
     private bool IsOver(long lastMs) => clock.ClusterMs - lastMs > LifeMs;

@@ -13,6 +13,15 @@ internal sealed class TarUpload(LeaderWork work, RestoredTar archive, TransferPr
 
     public IncomingVolume ToIncoming() => new IncomingVolume(Place, SendAsync) { NeededBytes = archive.NeededBytes };
 
+    /// <summary>Sends the files of a copy, which must leave room for production.</summary>
+    public Task<VolumeSum> SendSparingAsync(string arrival, CancellationToken cancellation) => UploadAsync(
+        archive.Tar,
+        new VolumeCall(WriteOf(Place.Volume, arrival))
+        {
+            SparesRoom = true, KeepsFiles = true, NeededBytes = archive.NeededBytes,
+        },
+        cancellation);
+
     // The new files of a path or a device arrive inside of it, where its containers could tamper with them. So
     // they wait on the agent's disk. Without room there, they arrive after the stop.
     private async Task<VolumeSum> SendAsync(SwitchPart part, CancellationToken cancellation)

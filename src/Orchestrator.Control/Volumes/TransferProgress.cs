@@ -11,6 +11,9 @@ internal sealed class TransferProgress(IServerStreamWriter<VolumeProgress> respo
     private VolumeProgress _now = new();
     private long _toldMs;
 
+    /// <summary>Returns a progress for which no client waits.</summary>
+    public static TransferProgress Unwatched() => new TransferProgress(new NoClient());
+
     public Task BeginAsync(string step, CancellationToken cancellation)
     {
         _now = new VolumeProgress { Step = step };
@@ -33,4 +36,13 @@ internal sealed class TransferProgress(IServerStreamWriter<VolumeProgress> respo
 
     public Task EndAsync(string step, VolumeSum sum, string left, CancellationToken cancellation) =>
         responses.WriteAsync(new VolumeProgress { Step = step, Bytes = _now.Bytes, SizeBytes = _now.SizeBytes, Sum = sum, Left = left }, cancellation);
+
+    private sealed class NoClient : IServerStreamWriter<VolumeProgress>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(VolumeProgress message) => Task.CompletedTask;
+
+        public Task WriteAsync(VolumeProgress message, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 }

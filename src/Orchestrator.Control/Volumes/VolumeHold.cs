@@ -149,6 +149,11 @@ internal sealed class VolumeHold : IAsyncDisposable
 /// </summary>
 internal sealed class VolumeProposals(Proposals proposals, LeaderWork work, Actor actor)
 {
+    public Consent Consent { private get; init; } = Consent.None;
+
+    /// <summary>The result of the last change.</summary>
+    public PassedChange? Last { get; private set; }
+
     /// <exception cref="Grpc.Core.RpcException">The change was refused.</exception>
     public async Task ProposeAsync(params IReadOnlyList<Operation> operations)
     {
@@ -158,8 +163,8 @@ internal sealed class VolumeProposals(Proposals proposals, LeaderWork work, Acto
             try
             {
                 var change = new Change { RequestId = requestId, Term = work.Term, Operations = { operations } };
-                var result = await proposals.ProposeAsync(change, actor, work.Lost);
-                if (result.Refusal is { } refusal)
+                Last = await proposals.PassAsync(change, actor, Consent, work.Lost);
+                if (Last.Result.Refusal is { } refusal)
                     throw Refusals.Of(refusal);
                 return;
             }

@@ -25,6 +25,9 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
     /// <summary>Is asked before the replicas stop, because the cause may have ended during a long transfer.</summary>
     public Func<bool> IsWanted { private get; init; } = () => true;
 
+    /// <summary>Stops further replicas, when the files have arrived and before the volumes' own users stop.</summary>
+    public Func<CancellationToken, Task> StopOthers { private get; init; } = _ => Task.CompletedTask;
+
     private ClusterState State => work.Store.State;
 
     /// <param name="stops">True if replicas may be stopped. Otherwise none may use the volumes.</param>
@@ -101,6 +104,7 @@ internal sealed class VolumeSwitch(LeaderWork work, VolumeProposals changes)
             await ForEachAsync(parts, part => part.BeginAsync(sending.Token), cancellation);
             if (!IsWanted())
                 throw Refusals.Precondition("the cause of the move has changed during the transfer");
+            await StopOthers(cancellation);
             await holds.TakeAllAsync(isEarly[false], stops, cancellation);
             if (held.Find(copy => HasChanged(CopyOf(before, copy), CopyOf(State, copy))) is { } changed)
                 throw Refusals.Precondition($"volume {changed.Volume} was moved or restored meanwhile; try again");

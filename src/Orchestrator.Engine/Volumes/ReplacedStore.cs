@@ -125,7 +125,8 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
     }
 
     /// <summary>Keeps a directory that has its files in <c>_data</c>, and is beside the volumes.</summary>
-    internal void Keep(
+    /// <returns>The id of the files.</returns>
+    internal string Keep(
         string directory, string volume, string reason, DataStamp? stamp, bool isPart = false, bool isSnapshot = false)
     {
         var record = new ReplacedRecord(
@@ -143,6 +144,7 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
         }
         DurableFile.Rename(directory, DirectoryOf(record.Id));
         Changed?.Invoke();
+        return record.Id;
     }
 
     /// <exception cref="ContainerException">The directory is on another disk, and its copy would not fit.</exception>

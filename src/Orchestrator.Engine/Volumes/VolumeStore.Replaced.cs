@@ -51,6 +51,14 @@ public sealed partial class VolumeStore
         }
     }
 
+    /// <summary>Keeps a received copy among the replaced files of a volume, and returns their id.</summary>
+    /// <exception cref="ContainerException">This machine has no such copy.</exception>
+    public string SetAsideArrival(string name, string arrival, string reason)
+    {
+        _ = ArrivalPath(arrival);
+        return ReplacedFiles.Keep(Aside(arrival, Arrived), name, reason, null);
+    }
+
     /// <summary>Keeps the files of a snapshot among the replaced ones. They take no further room.</summary>
     public void SetAsideSnapshot(string name, string snapshot, string reason, bool isHistory = false)
     {

@@ -18,12 +18,12 @@ public sealed class BackupRounds(ClusterState state)
         let leads = !own.Stops && IsRegular(schedule, own.NodeId)
         select RoundOf(schedule, peer => MayBegin(peer, nowMs) && (IsDue(peer, nowMs) || (leads && MayFollow(peer))));
 
-    /// <summary>Returns the round of a schedule of the cluster, without the groups that were tried since a time.
+    /// <summary>Returns the round of a schedule, without the groups that are not wanted or were tried since a time.
     /// </summary>
-    public List<SavedGroup> FindUnsaved(VolumeSchedule schedule, long sinceMs)
+    public List<SavedGroup> FindUnsaved(VolumeSchedule schedule, long sinceMs, Func<VolumeSchedule, bool> isWanted)
     {
         bool IsUnsaved(VolumeSchedule each) =>
-            each.OfCluster && Math.Max(each.Record.Done?.AtMs ?? 0, each.Record.Failed?.AtMs ?? 0) < sinceMs;
+            isWanted(each) && Math.Max(each.Record.Done?.AtMs ?? 0, each.Record.Failed?.AtMs ?? 0) < sinceMs;
         return IsUnsaved(schedule) && !_saved.Rests(schedule)
             ? RoundOf(schedule, peer => peer.Schedules.Any(IsUnsaved)) : [];
     }

@@ -8,6 +8,9 @@ public static class BackupTimes
 {
     public const int KeepMost = 10_000;
 
+    /// <summary>The times of rehearsals in a plan that has none.</summary>
+    public const string Off = "off";
+
     private const long MinuteMs = 60_000, RetryMs = 10 * MinuteMs, LeastMs = MinuteMs, DayMs = 1440 * MinuteMs;
     private const int CheckEvery = 7;
 
@@ -20,6 +23,8 @@ public static class BackupTimes
                 ? $"schedule: {plan.Schedule} is too often; the shortest is @every 1m"
             : plan.Keep is < 1 or > KeepMost ? $"keep is {plan.Keep}; it must be 1 to {KeepMost}"
             : KeptPeriods.Error(plan) is { } periods ? periods
+            : plan.Rehearse is not ("" or Off) && CronSchedule.Parse(plan.Rehearse) is (null, var wrong)
+                ? $"--rehearse: {wrong}"
             : plan is { Incremental: true, Everything: false } ? "--state-only excludes --incremental"
             : plan.Place.Length == 0 ? "the place of the backups is missing" : null;
     }

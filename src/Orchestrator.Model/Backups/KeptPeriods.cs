@@ -15,12 +15,13 @@ public static class KeptPeriods
     public static string? Error(BackupPlan plan) =>
         Error("--keep-weekly", plan.KeepWeekly) ?? Error("--keep-monthly", plan.KeepMonthly);
 
-    /// <summary>Fills in the numbers that a request has left out, so that a forgotten flag does not delete a year of
+    /// <summary>Fills in the settings that a request has left out, so that a forgotten flag does not delete a year of
     /// backups. A zero is not stored, because earlier servers do not know the fields.</summary>
     public static void Inherit(BackupPlan plan, BackupPlan? earlier)
     {
         plan.KeepWeekly = plan.HasKeepWeekly ? plan.KeepWeekly : earlier?.KeepWeekly ?? 0;
         plan.KeepMonthly = plan.HasKeepMonthly ? plan.KeepMonthly : earlier?.KeepMonthly ?? 0;
+        plan.Rehearse = plan.Rehearse.Length > 0 ? plan.Rehearse : earlier?.Rehearse ?? "";
         if (plan.KeepWeekly == 0)
             plan.ClearKeepWeekly();
         if (plan.KeepMonthly == 0)

@@ -7,6 +7,7 @@ public static class PlanLevel
         FormatLevel.Of(cluster) >= FormatLevel.Eighth ? null
         : plan.HasKeepWeekly ? LevelErrors.TooEarly("--keep-weekly")
         : plan.HasKeepMonthly ? LevelErrors.TooEarly("--keep-monthly")
+        : plan.Rehearse.Length > 0 ? LevelErrors.TooEarly("--rehearse")
         : S3Endpoints.HasBucketInHost(plan.Endpoint) ? LevelErrors.TooEarly($"{S3Endpoints.Bucket} in --endpoint")
         : null;
 }

@@ -6,6 +6,7 @@ using Orchestrator.Model.Nodes;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Routes;
@@ -105,6 +106,8 @@ public static class ChangeApplication
         Operation.KindOneofCase.ExpirePreview => StackChanges.Expire(draft, operation.ExpirePreview.Stack),
         Operation.KindOneofCase.ForgetPreview => PreviewChanges.Forget(draft, operation.ForgetPreview),
         Operation.KindOneofCase.NotePreviewData => PreviewDataChanges.Note(draft, operation.NotePreviewData),
+        Operation.KindOneofCase.NoteProof => Proofs.Note(draft, operation.NoteProof),
+        Operation.KindOneofCase.NoteSave => DataSaves.Note(draft, operation.NoteSave),
         Operation.KindOneofCase.SwitchStack => StackStops.Switch(draft, operation.SwitchStack),
         Operation.KindOneofCase.NotePulled => PulledImages.Note(draft, operation.NotePulled),
         Operation.KindOneofCase.SetSleep => SleepChanges.Set(draft, operation.SetSleep),

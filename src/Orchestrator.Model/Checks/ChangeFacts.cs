@@ -34,6 +34,9 @@ public sealed record ChangeFacts
     /// <summary>The secrets that are new and empty, and all secrets and configs whose content becomes empty.</summary>
     public IReadOnlyList<SecretSpec> EmptyContents { get; init; } = [];
 
+    /// <summary>True if a rollback also brings the data of its programs.</summary>
+    public bool RestoresData { get; init; }
+
     public IReadOnlyList<PathEdits> Edits { get; init; } = [];
 
     /// <summary>Returns what a node has in a volume, by the volume's name and the node's id. It returns null if the

@@ -56,7 +56,7 @@ public static class ChangeFindings
         [
             .. new MountChecks(stack, records, facts).Find(), .. new WriterChecks(stack, after, records, facts).Find(),
             .. new ValueChecks(stack, facts).Find(), .. new FileChecks(stack, records, facts).Find(),
-            .. new ReturnChecks(stack, after).Find(), .. new ProjectChecks(stack, records, facts).Find(),
+            .. new ReturnChecks(stack, after, facts).Find(), .. new ProjectChecks(stack, records, facts).Find(),
             .. new ReplicaChecks(stack, after).Find(), .. new EmptyMountChecks(stack, after).Find(),
             .. OpenPortChecks.Of(stack),
             .. new UntiedChecks(stack, facts).Find(), .. UnusedBackupChecks.Of(stack),

@@ -1,4 +1,6 @@
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Findings;
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
@@ -7,7 +9,7 @@ namespace Orchestrator.Model.Checks;
 
 /// <summary>Says what a rollback does to data, and names the jobs and guards that it leaves alone.</summary>
 /// <param name="after">The state after the change.</param>
-internal sealed class ReturnChecks(StackChange stack, ClusterState after)
+internal sealed class ReturnChecks(StackChange stack, ClusterState after, ChangeFacts facts)
 {
     public IEnumerable<ChangeFinding> Find() => [.. OfPrograms(), .. OfJobs(), .. OfGuards()];
 
@@ -27,10 +29,14 @@ internal sealed class ReturnChecks(StackChange stack, ClusterState after)
             FindingKind.Rollback, service.After.Name, DataGuards.DescribeSkip(stack.Name, service.After.Name));
 
     private IEnumerable<ChangeFinding> OfPrograms() =>
-        from service in stack.IsReturn ? stack.Services : []
+        from service in stack.IsReturn && !facts.RestoresData ? stack.Services : []
         where service.Before is { } before && DataGuards.WouldDowngrade(stack.State, before, service.After)
         select new ChangeFinding(
             FindingKind.Rollback, service.After.Name,
             $"service {service.After.Name} starts an earlier image on data that its present one may have converted",
-            "if it cannot read that data, restore a backup");
+            "if it cannot read that data, "
+                + (IsSaved ? $"run {DataSaves.CommandFor(stack.Name)}" : "restore a backup"));
+
+    private bool IsSaved => stack.State.Histories.GetValueOrDefault(stack.Name) is { } history
+        && SavedMoment.Choose(history.Applies, 0).Moment is not null;
 }

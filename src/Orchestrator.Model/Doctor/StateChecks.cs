@@ -1,3 +1,4 @@
+using Orchestrator.Model.Rehearsals;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
@@ -15,6 +16,6 @@ public static class StateChecks
     [
         .. UnclaimedReplicas.Findings(state), .. BackupChecks.Of(state, nowMs), .. RotationRules.Findings(state),
         .. Expiries.Findings(state, nowMs, open), .. ImageChecks.Of(state, nowMs), .. Orphans.Findings(state, nowMs),
-        .. DataFindings.Of(state), .. PathChecks.OfExposure(state),
+        .. DataFindings.Of(state), .. PathChecks.OfExposure(state), .. Proofs.Findings(state),
     ];
 }

@@ -89,7 +89,8 @@ public sealed record FindingKind(string Name, FindingWeight Weight, string Meani
         "An edit of project files does not arrive, because a container has modified them.");
 
     public static readonly FindingKind NoBackups = Risk(
-        "no-backups", RiskKind.NoBackups, "A schedule of backups no longer covers a service.");
+        "no-backups", RiskKind.NoBackups,
+        "A schedule of backups no longer covers a service, or data cannot be saved before a release converts it.");
 
     public static readonly FindingKind LostValue = Risk(
         "lost-value", RiskKind.UnsetVariable,

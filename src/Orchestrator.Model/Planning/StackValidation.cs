@@ -24,7 +24,7 @@ public static class StackValidation
             return errors;
         if (TemplateCheck.Errors(spec.Services).ToList() is { Count: > 0 } unknown)
             return unknown;
-        if (state.FormatLevel < FormatLevel.Eighth && spec.Services.Select(FindNewKey).Max() is { } key)
+        if (state.FormatLevel < FormatLevel.Eighth && FindNewKey(spec) is { } key)
             return [LevelErrors.TooEarly(key)];
         if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
             return options;
@@ -36,8 +36,12 @@ public static class StackValidation
             ? impossible : [refusal.Message];
     }
 
+    private static string? FindNewKey(StackSpec spec) =>
+        spec.Preview is { Check.Length: > 0 } ? "check in x-orc-preview" : spec.Services.Select(FindNewKey).Max();
+
     private static string? FindNewKey(ServiceSpec service) => service switch
     {
+        { AutoUpdate.Rehearse: true } => "rehearse in x-orc-update",
         { Container.Log.Discards: true } => "the log driver none",
         { Container.HasUmask: true } => "umask",
         { Job.Cron.Overlap: Overlap.Queue } => "a queue of runs",

@@ -34,6 +34,10 @@ public sealed record CopyPlan(IReadOnlyList<CopyStep> Steps, string? Obstacle = 
     internal static bool HasData(VolumeCopy copy) =>
         copy is { Filled: true, LeftBehind: false, Kind: PathKind.PathLocal };
 
+    internal static bool Suits(ClusterState state, Node? node, IEnumerable<ServiceSpec> users) =>
+        node is { Availability: Availability.Active } && IsReady(node)
+        && users.All(user => NodeRules.Suits(user, node, state.Cluster) && NodeOffers.Offers(node, user));
+
     private static VolumeCopy? FindCopy(ClusterState state, PreviewVolume wanted) =>
         state.Volumes.GetValueOrDefault(wanted.Source)?.Copies.Where(HasData)
             .MinBy(copy => (!copy.IsOf(wanted.SourceServiceId, wanted.SourceSlot), copy.Users.Count == 0));
@@ -59,9 +63,7 @@ public sealed record CopyPlan(IReadOnlyList<CopyStep> Steps, string? Obstacle = 
             var tied = parts.Select((part, i) => (part.Users, Step: steps.ElementAtOrDefault(i)))
                 .Where(other => other.Users.Intersect(users).Any()).ToList();
             var (owner, group) = (state.Nodes[ownerId], groups.ElementAtOrDefault(index));
-            bool Suits(Node? node) => node is { Availability: Availability.Active } && IsReady(node)
-                && tied.SelectMany(other => other.Users)
-                    .All(user => NodeRules.Suits(user, node, state.Cluster) && NodeOffers.Offers(node, user));
+            bool Suits(Node? node) => CopyPlan.Suits(state, node, tied.SelectMany(other => other.Users));
             var target = tied.Select(other => other.Step?.Target).FirstOrDefault(node => node is not null)
                 ?? (Suits(owner) ? owner : state.Nodes.Values.Where(Suits).MinBy(n => state.ReplicasOn(n.Id).Live));
             if (target is null)

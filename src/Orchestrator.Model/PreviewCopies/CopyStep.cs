@@ -6,10 +6,4 @@ namespace Orchestrator.Model.PreviewCopies;
 /// <param name="Owner">The node that has the volumes.</param>
 /// <param name="Target">The node on which the preview gets them, unless the standby clones them.</param>
 /// <param name="Group">Their group, if the preview can run on its standby. Otherwise it is null.</param>
-public sealed record CopyStep(Node Owner, IReadOnlyList<CopySource> Sources, Node Target, StandbyGroup? Group)
-{
-    /// <summary>Returns the standby's snapshot if it has all writes from before the cluster's time, or null.</summary>
-    public string? FindSnapshot(StandbyFacts facts, long sinceMs) =>
-        Group is not null && facts.CopyOn(Group.Record.NodeId, Group) is { } copy && copy.FreshMs >= sinceMs
-            ? copy.Snapshot : null;
-}
+public sealed record CopyStep(Node Owner, IReadOnlyList<CopySource> Sources, Node Target, StandbyGroup? Group);

@@ -50,6 +50,8 @@ internal static class PreviewDataChanges
         if (note.Phase == PreviewDataPhase.Cleaning && PutVolumes(draft, stack, note.Arrivals) is { } refusal)
             return refusal;
         var next = new PreviewData(known) { Phase = note.Phase, Problem = note.Problem };
+        foreach (var volume in next.Volumes)
+            volume.RestoredBytes = note.Arrivals.FirstOrDefault(each => each.Name == volume.Name)?.RestoredBytes ?? 0;
         if (note.Phase == PreviewDataPhase.Cleaning && draft.Level >= FormatLevel.Fifth)
             next.Hostnames.Add(HostnameChanges.OfCopies(draft, stack));
         Save(draft, stack, next, known);
@@ -80,6 +82,7 @@ internal static class PreviewDataChanges
             {
                 MadeRevision = revision, Volumes = { sent?.Clone().Volumes ?? [] }, Clean = sent?.Clean ?? "",
                 Phase = sent?.Volumes.Count > 0 ? PreviewDataPhase.Copying : PreviewDataPhase.Open,
+                Rehearsal = sent?.Rehearsal ?? RehearsalKind.None,
             };
         var kept = new PreviewData(known) { Clean = sent?.Volumes.Count > 0 ? sent.Clean : known.Clean };
         kept.SharedSecrets.Clear();

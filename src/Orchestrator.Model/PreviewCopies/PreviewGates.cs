@@ -13,7 +13,10 @@ public static class PreviewGates
     /// <summary>Returns whether the leader should copy the preview's data now.</summary>
     public static bool NeedsCopy(ClusterState state, Stack stack) =>
         stack.PreviewData?.Phase == PreviewDataPhase.Copying
-        && DataPermits.Allow(state.Accounts, stack.Name, DataPermits.Data);
+        && (stack.IsRehearsal() || DataPermits.Allow(state.Accounts, stack.Name, DataPermits.Data));
+
+    /// <summary>A rehearsal runs only what its parent may run, so it needs no permit for the parent's data.</summary>
+    public static bool IsRehearsal(this Stack stack) => stack.PreviewData is { Rehearsal: not RehearsalKind.None };
 
     /// <summary>Returns whether the cleaning job has succeeded, and the preview still waits for that.</summary>
     public static bool IsCleaned(ClusterState state, Stack stack) =>
@@ -42,8 +45,8 @@ public static class PreviewGates
             return Explanation.PreviewBlocked(withdrawal);
         return data.Phase switch
         {
-            PreviewDataPhase.Failed => Explanation.PreviewBlocked(
-                $"the copy of the data has failed: {data.Problem}; apply again, perhaps with --no-data"),
+            PreviewDataPhase.Failed => Explanation.PreviewBlocked($"the copy of the data has failed: {data.Problem}"
+                + (stack.IsRehearsal() ? "" : "; apply again, perhaps with --no-data")),
             PreviewDataPhase.Copying when data.Problem.Length > 0 => Explanation.Dependency("the data", data.Problem),
             PreviewDataPhase.Copying => Explanation.PreviewData("waits for the copy of the data"),
             PreviewDataPhase.Cleaning when !CleaningJobs.WithNeeds(stack.Spec, data.Clean).Contains(service.Name) =>
@@ -57,6 +60,8 @@ public static class PreviewGates
     internal static string? FindWithdrawal(AccountRecords accounts, Stack stack, ServiceSpec spec)
     {
         var (data, isTrusted) = (stack.PreviewData, stack.Preview?.Untrusted != true);
+        if (stack.IsRehearsal())
+            return null;
         if (data.Volumes.Count > 0 && !(isTrusted && DataPermits.Allow(accounts, stack.Name, DataPermits.Data)))
             return DescribeWithdrawal(stack.Name);
         return SecretUsers.VersionsIn(spec).Where(data.SharedSecrets.ContainsKey)

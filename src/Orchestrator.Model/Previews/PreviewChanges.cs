@@ -1,3 +1,4 @@
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
@@ -29,7 +30,9 @@ internal static class PreviewChanges
         if (PreviewNames.ParentOf(put.Spec.Name) is not { } parent)
             return null;
         var record = known?.Preview;
-        var images = put.Spec.Services.Select(service => service.Container.ImageDigest).Where(d => d.Length > 0);
+        // The images of a rehearsal are those that its parent has, or is about to get.
+        var images = put.Spec.Services.Select(service => service.Container.ImageDigest)
+            .Where(digest => digest.Length > 0 && !IsRehearsal(put));
         // The end deletes data, so only --preview-for brings it closer.
         var keptMs = draft.Level >= FormatLevel.Fifth && put.Preview is not { LivesMs: > 0 } ? record?.EndsMs ?? 0 : 0;
         return new Preview
@@ -123,9 +126,16 @@ internal static class PreviewChanges
         if (PreviewLimits.LifeOf(put.Spec.Preview, put.Preview)
             is < PreviewLimits.LifeLeastMs or > PreviewLimits.LifeMostMs)
             return Refuse.Invalid($"preview {put.Spec.Name}: it can live for {PreviewLimits.LifeAccepted}");
+        var known = draft.Stack(put.Spec.Name);
+        // No other code may get the secrets of a rehearsal, and no rehearsal the files or visitors of another preview.
+        if (known is not null && (known.IsRehearsal() || IsRehearsal(put)))
+            return Refuse.Conflict($"preview {known.Name}: a restored copy cannot be applied again, and needs a name "
+                + $"of its own; choose another name, or run `orc preview rm {known.Name}`");
         return CheckName(draft, put.Spec.Name, put.Preview?.Name ?? "")
-            ?? (draft.Stack(put.Spec.Name) is null ? CheckNew(draft, put.Spec.Name) : null);
+            ?? (known is null ? CheckNew(draft, put.Spec.Name, isCounted: !IsRehearsal(put)) : null);
     }
+
+    private static bool IsRehearsal(PutStack put) => put.PreviewData is { Rehearsal: not RehearsalKind.None };
 
     private static Refusal? CheckName(Draft draft, string stack, string name)
     {
@@ -144,7 +154,7 @@ internal static class PreviewChanges
         .Where(volume => volume.Stack.Length > 0 || draft.Cluster is { RestoreId.Length: > 0 })
         .FirstOrDefault(volume => volume.Name.StartsWith($"{stack}_", StringComparison.Ordinal));
 
-    private static Refusal? CheckNew(Draft draft, string stack)
+    private static Refusal? CheckNew(Draft draft, string stack, bool isCounted)
     {
         var parent = PreviewNames.RootOf(stack);
         if (draft.Stack(parent) is null)
@@ -156,7 +166,7 @@ internal static class PreviewChanges
         if (draft.Level >= FormatLevel.Fifth && FindLeftVolume(draft, stack) is { } left)
             return Refuse.Conflict($"preview {stack}: an earlier one has left the volume {left.Name}; choose another "
                 + "name, or let the cluster's owner save and remove that volume");
-        return PreviewLimits.WhyFull(draft.Stacks, draft.Accounts.PolicyOf(parent)) is { } full
+        return isCounted && PreviewLimits.WhyFull(draft.Stacks, draft.Accounts.PolicyOf(parent)) is { } full
             ? Refuse.Forbidden(full) : null;
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.PreviewCopies;
 
 namespace Orchestrator.Model.Previews;
 
@@ -13,7 +14,7 @@ public static class PreviewLimits
 
     /// <summary>Returns the reason why the stack of the policy can have no further preview, or null.</summary>
     public static string? WhyFull(IEnumerable<Stack> stacks, StackPolicy policy) =>
-        stacks.Count(stack => stack.Preview?.Parent == policy.Stack) < CountOf(policy) ? null
+        stacks.Count(stack => stack.Preview?.Parent == policy.Stack && !stack.IsRehearsal()) < CountOf(policy) ? null
             : $"stack {policy.Stack} may have {CountOf(policy)} previews; remove one with `orc preview rm`, or let the "
                 + $"cluster's owner run `orc stack allow {policy.Stack} {CountPermit}NUMBER`";
 

@@ -35,12 +35,21 @@ public static class PreviewRules
             .Concat(Faults(stack, service).Where(fault => fault.IsFound).Select(fault => fault.Text))
             .Distinct().Select(error => $"service {service.Name}: {error}");
 
+    /// <summary>Returns why no preview can have the service, or null.</summary>
+    internal static string? FindNodeSetting(string stack, ServiceSpec service) =>
+        NodeNeeds.Of(stack, service).Where(need => !PreviewPermits.IsHarmless(need)).Select(Describe).FirstOrDefault();
+
     private static string Explain(ServiceSpec service, Need need)
     {
-        var setting = need.Value.Length == 0 || need.Kind == "namespace" ? need.Field : $"{need.Field} {need.Value}";
         var files = need.Kind == "read-path" ? "put the files into the project, " : "";
-        return $"a preview cannot have {setting}, which reaches its node; {files}remove it in a further file (-f), or "
-            + $"write `x-orc-preview: {{without: [{service.Name}]}}`";
+        return $"{Describe(need)}; {files}remove it in a further file (-f), or write "
+            + $"`x-orc-preview: {{without: [{service.Name}]}}`";
+    }
+
+    private static string Describe(Need need)
+    {
+        var setting = need.Value.Length == 0 || need.Kind == "namespace" ? need.Field : $"{need.Field} {need.Value}";
+        return $"a preview cannot have {setting}, which reaches its node";
     }
 
     private static (bool IsFound, string Text)[] Faults(string stack, ServiceSpec service) =>

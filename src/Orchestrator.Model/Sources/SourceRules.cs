@@ -19,6 +19,7 @@ public static class SourceRules
     /// <summary>Returns an error if servers of an earlier release would not understand the settings.</summary>
     public static string? FindLevelError(GitSettings settings, int level) => settings switch
     {
+        { Rehearses: true } when level < FormatLevel.Eighth => LevelErrors.TooEarly("--rehearse"),
         _ when level >= FormatLevel.Fifth => null,
         { PreviewBots.Count: > 0 } => LevelErrors.TooEarly("--preview-bot"),
         { PreviewsPostStatuses: true } => LevelErrors.TooEarly("--preview-statuses"),

@@ -108,7 +108,7 @@ internal static class NestedFields
     private static Setting[] Update(AutoUpdate policy) =>
     [
         ("min_age", TimeOrZero(policy.AgeMs())), ("every", Time(policy.IntervalMs())), ("window", policy.Window),
-        ("time_zone", policy.TimeZone),
+        ("time_zone", policy.TimeZone), ("rehearse", policy.Rehearse ? "true" : ""),
     ];
 
     private static Setting[] Sleep(SleepSpec sleep) =>

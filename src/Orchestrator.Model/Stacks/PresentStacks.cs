@@ -28,7 +28,7 @@ public static class PresentStacks
     }
 
     /// <summary>Returns the stack in the form of an apply, in which each secret has its version.</summary>
-    internal static StackSpec WithVersions(ClusterState state, string name)
+    public static StackSpec WithVersions(ClusterState state, string name)
     {
         var applied = state.Stacks.GetValueOrDefault(name)?.Spec ?? new StackSpec();
         var services = applied.Services.Select(listed => SpecOf(state, name, listed)).OfType<ServiceSpec>()

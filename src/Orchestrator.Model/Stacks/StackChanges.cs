@@ -101,6 +101,7 @@ internal static class StackChanges
         DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
         Questions = { draft.Level < FormatLevel.Eighth ? (known ?? former)?.Questions ?? [] : [] },
         Holders = { put.Holders?.Data ?? known?.Holders ?? [] }, Pulled = { (known ?? former)?.Pulled ?? [] },
+        Proof = known?.Proof,
     };
 
     // Updates of images do not count for an apply, because it keeps their digests.

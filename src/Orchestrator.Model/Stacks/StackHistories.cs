@@ -48,7 +48,7 @@ internal static class StackHistories
             || (text is not null && last.TextVersion.Length > 0 && last.TextVersion != text.Version))
         {
             if (stack.Series is { HasApply: true })
-                applies[^1] = ApplyOf(stack, applies[^1].Number, put);
+                applies[^1] = new StackApply(ApplyOf(stack, applies[^1].Number, put)) { Saved = applies[^1].Saved };
             else
                 applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, put));
             applies[^1].Rollback = put.Reverts && draft.Level >= FormatLevel.Seventh;

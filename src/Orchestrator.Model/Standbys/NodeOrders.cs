@@ -1,3 +1,4 @@
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -23,9 +24,11 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     private List<UpdateSnapshot> Kept => field ??=
     [
         .. state.Services.Values.Where(service => service.UpdateRecord is not null)
-            .SelectMany(service => UpdateRecords.Recent(service, facts.ClusterMs + (state.Cluster?.ClockShiftMs ?? 0)))
-            .SelectMany(update => update.Snapshots),
+            .SelectMany(service => UpdateRecords.Recent(service, NowMs)).SelectMany(update => update.Snapshots)
+            .Union(DataSaves.SnapshotsIn(DataSaves.Kept(state, NowMs))),
     ];
+
+    private long NowMs => facts.ClusterMs + (state.Cluster?.ClockShiftMs ?? 0);
 
     public StandbyOrders For(string nodeId)
     {

@@ -53,4 +53,8 @@ public sealed record StandbyFacts(
     private long SilentMs(StandbyGroup group) => SilenceOf(group.OwnerId) is var own && !own.WasHeard
         && group.Record.Silence is { } recorded && recorded.NodeRevision == group.Owner?.Revision
             ? Math.Max(own.Ms, ClusterMs - recorded.ClusterMs) : own.Ms;
+
+    /// <summary>Returns the standby's snapshot if it has all writes from before the cluster's time, or null.</summary>
+    public string? FindSnapshot(StandbyGroup group, long sinceMs) =>
+        CopyOn(group.Record.NodeId, group) is { } copy && copy.FreshMs >= sinceMs ? copy.Snapshot : null;
 }

@@ -146,7 +146,7 @@ internal static class UpdateChanges
         record.Updates.Add(new PastUpdate
         {
             Digest = update.Digest, EarlierDigest = before.Spec.Container.ImageDigest, AtMs = draft.NowMs,
-            Snapshots = { update.Snapshots },
+            Snapshots = { update.Snapshots }, IsSaved = update.IsSaved,
         });
         if (record.Updates.Count > UpdatesMost)
             record.Updates.RemoveAt(0);

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
 
@@ -32,10 +33,9 @@ public static class UpdateFindings
     {
         if (FindUpdate(service, failed) is not { } last)
             return rollback;
-        var restore = last.Snapshots.Count == 0 ? ""
-            : $"; if it has changed the data, run {UpdateSnapshots.Describe(last.Snapshots)}";
-        if (FindFirstAttempt(service, last) is { } first)
-            restore += $"; if an earlier failed update has changed it, run {UpdateSnapshots.Describe(first.Snapshots)}";
+        var restore = last.IsSaved ? $"; if it has changed the data, run {DataSaves.CommandFor(service.Stack)}" : "";
+        if (HasEarlierAttempt(service, last))
+            restore += "; if an earlier failed update has changed it, add --to and the apply before that one";
         return new Finding(rollback)
         {
             Problem = $"the update of {service.Id} to a new digest of {failed.Spec.Container.Image} has failed and was "
@@ -45,11 +45,10 @@ public static class UpdateFindings
         };
     }
 
-    // The snapshot of a later attempt has all the damage that the first one has done.
-    private static PastUpdate? FindFirstAttempt(Service service, PastUpdate last) =>
-        UpdateRecords.Recent(service, last.AtMs).Reverse().Skip(1)
-            .TakeWhile(update => update.EarlierDigest == last.EarlierDigest)
-            .LastOrDefault(update => update.Snapshots.Count > 0);
+    // The saved data of a later attempt has all the damage that the first one has done.
+    private static bool HasEarlierAttempt(Service service, PastUpdate last) =>
+        last.IsSaved && UpdateRecords.Recent(service, last.AtMs).Reverse().Skip(1)
+            .TakeWhile(update => update.EarlierDigest == last.EarlierDigest).Any(update => update.IsSaved);
 
     private static PastUpdate? FindUpdate(Service service, ServiceVersion failed) =>
         service.UpdateRecord?.Updates is [.., var last] && last.Digest == failed.Spec.Container.ImageDigest

@@ -227,7 +227,7 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
         Answer(request, new UpdateImageResponse
         {
             Service = "shop/db", Digest = "sha256:12", Revision = 1,
-            Snapshots = { new UpdateSnapshot { Volume = "shop_data", Name = "s1" } },
+            DataSteps = { "saved shop_data in a snapshot" },
         });
 
     public override Task<ListRegistryResponse> ListRegistry(ListRegistryRequest request, ServerCallContext context) =>

@@ -38,7 +38,7 @@ public sealed class UpdateCommandTests
         await using var cluster = await FakeCluster.StartAsync();
         var (exitCode, output, _) = await cluster.OrcAsync(["image", "update", "db", "--retry", "--detach"]);
         Assert.Equal(0, exitCode);
-        Assert.Contains("`orc volume restore shop_data --at s1 --stop`", output, StringComparison.Ordinal);
+        Assert.Contains("\nsaved shop_data in a snapshot", output, StringComparison.Ordinal);
         Assert.True(cluster.Requests.OfType<UpdateImageRequest>().Single().Retry);
     }
 }

@@ -35,6 +35,23 @@ public sealed class UpdateLoopTests
     }
 
     [Fact]
+    public async Task A_digest_that_fails_its_rehearsal_never_reaches_the_service()
+    {
+        await using var lab = await UpdateLab.StartAsync();
+        await lab.PushAsync("1", "first");
+        await lab.ApplyAsync("x-orc-update: {min_age: 0s, rehearse: true}");
+        var good = await lab.PushAsync("1", "good");
+        await lab.AwaitDigestAsync(good);
+
+        lab.Bad = await lab.PushAsync("1", "bad");
+        await lab.RunUntilAsync(() => lab.Team.State.Stacks.Count == 2);
+        await lab.RunUntilAsync(() => lab.Team.State.Stacks.Count == 1);
+
+        await lab.AwaitPlanAsync("the rehearsal has failed: service web does not start");
+        Assert.Equal((good, 2), (lab.Web.Spec.Container.ImageDigest, lab.Web.LastVersion));
+    }
+
+    [Fact]
     public async Task Services_with_one_image_are_updated_and_rolled_back_together()
     {
         await using var lab = await UpdateLab.StartAsync();

@@ -65,6 +65,8 @@ internal static class MethodCases
           Api/RestoreVolumeBackup 'schedule':{'volume':'shop_data'}; Api/FailoverVolume 'name':'shop_data'
           Api/ExtractVolumeBackup 'schedule':{'volume':'shop_data'},'path':'a'
           Api/RemoveVolumeSnapshot 'name':'shop_data'; Api/RewindVolume 'name':'shop_data'
+          Api/RestoreAsPreview 'stack':'shop'; Api/RehearseBackups 'stack':'shop'
+          Api/RevertStack 'stack':'shop','withData':true
           Api/KeepVolume 'name':'shop_data','node':'none'; Api/RenameVolume 'name':'shop_data','to':'shop_data'
         owner cluster
           Api/RemoveReplacedFiles; Api/RecoverVolume 'name':'shop_data'; LocalImages/Load

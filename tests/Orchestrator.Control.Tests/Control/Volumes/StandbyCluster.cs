@@ -141,7 +141,7 @@ internal sealed class StandbyCluster : IAsyncDisposable
 
     public async Task JoinAsync(string node, bool connects = true, string process = "")
     {
-        var description = Specs.Node(4, 4096).With(d => d.KeepsStandbys = true);
+        var description = Specs.Node(4, 4096).With(d => (d.KeepsStandbys, d.ReachesVolumes) = (true, true));
         if (connects)
         {
             var register =

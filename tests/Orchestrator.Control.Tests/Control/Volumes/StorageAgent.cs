@@ -157,6 +157,7 @@ internal sealed class StorageAgent : IAsyncDisposable
         [
             new VolumeData { SizeBytes = 3 }, new VolumeData { Tar = EmptyTar }, new VolumeData { End = true }, s_sum,
         ],
+        VolumeVerb.VolumeKeepArrival => [new VolumeData { ReplacedId = "saved" }],
         VolumeVerb.VolumeCopy => [new VolumeData { Copied = true }],
         VolumeVerb.VolumeLocate or VolumeVerb.VolumeCheck => [new VolumeData { Place = new VolumePlace() }],
         _ => [s_sum],

@@ -12,7 +12,7 @@ public sealed class SpecFieldTests
     // A field with a message is harmless in itself. The fields of that message are listed, too.
     private const string Harmless = """
         StackSpec: name services networks volumes secrets preview
-        PreviewSettings: domain tls lives_ms without clean outside
+        PreviewSettings: domain tls lives_ms without clean outside check
         ServiceSpec: replicas container ports networks depends_on limits reservations constraints restart labels
         ServiceSpec: platform update rollback mode spread max_replicas_per_node affinity anti_affinity strategy job http
         ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms autoscale min_available allow sticky
@@ -35,7 +35,7 @@ public sealed class SpecFieldTests
         SecretMount: source kind target uid gid mode
         Callers: services
         Autoscale: min max cpu_percent memory_percent down_after_ms warmup_ms requests_per_second
-        AutoUpdate: min_age_ms every_ms window time_zone zone
+        AutoUpdate: min_age_ms every_ms window time_zone zone rehearse
         ServiceSpec: sleep stays_awake egress demanded_egress raised
         ContainerSpec: isolation
         EgressList: allowed

@@ -15,6 +15,7 @@ public sealed class StackNameFieldTests
     private const string Table = """
         goes goes waits: Service.stack Replica.stack Network.stack Secret.stack FoundReplica.stack StackNeed.stack
         goes goes waits: Preview.parent GitPullOrigin.parent GitPullOrigin.stack EndedPreview.stack Finding.stack
+        goes goes waits: BackupProof.stack
         goes moves waits: Stack.former_names Stack.renamed_to StackApply.stack Cluster.waiting_stacks
         stays stays waits: GitSettings.stack GitRun.stack GitVariable.stack
         stays moves ends: Volume.stack StackPolicy.stack AlertChannel.stack

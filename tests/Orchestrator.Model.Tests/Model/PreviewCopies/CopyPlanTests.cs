@@ -30,8 +30,8 @@ public sealed class CopyPlanTests
         var step = Assert.Single(story.Plan.Steps);
 
         Assert.Equal((2, "b"), (step.Sources.Count, step.Group!.Standby!.Id));
-        Assert.Equal("s", step.FindSnapshot(standby.Facts, standby.ClusterMs));
-        Assert.Null(step.FindSnapshot(standby.Facts, standby.ClusterMs + 1));
+        Assert.Equal("s", standby.Facts.FindSnapshot(step.Group!, standby.ClusterMs));
+        Assert.Null(standby.Facts.FindSnapshot(step.Group!, standby.ClusterMs + 1));
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class PreviewFieldTests
         limited StackSpec: name
         kept StackSpec: defaults
         kept ServiceSpec: default_keys has_lease
-        kept PreviewSettings: domain tls lives_ms clean outside
+        kept PreviewSettings: domain tls lives_ms clean outside check
         replaced PreviewSettings: without
         kept ServiceSpec: name constraints platform spread max_replicas_per_node affinity anti_affinity strategy
         kept ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms dns_round_robin prefer_local sticky

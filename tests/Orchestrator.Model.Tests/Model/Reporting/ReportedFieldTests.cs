@@ -53,7 +53,7 @@ public sealed class ReportedFieldTests
         SleepReport.wanted
         StandbyReport.arrivals StandbyReport.displaced StandbyReport.obstacle StoredVolume.arrival StoredVolume.name
         StreamChunk.open Surroundings.hosts Surroundings.routes TriedAddress.address TriedAddress.error
-        UpgradeAnswer.error VolumeSum.sha256
+        UpgradeAnswer.error VolumeData.replaced_id VolumeSum.sha256
         """;
 
     [Fact]

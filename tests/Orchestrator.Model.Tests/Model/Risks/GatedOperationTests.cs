@@ -48,7 +48,7 @@ public sealed class GatedOperationTests
             Kind.SetCopies, Kind.ReportCopy, Kind.PutRegistryUser, Kind.RemoveRegistryUser, Kind.ChangeAccess,
             Kind.ReportBackup, Kind.ReportVolumeBackup, Kind.SetSurroundings, Kind.AppendAudit, Kind.SetWeb,
             Kind.SwitchDataKey, Kind.ResealSecrets, Kind.ChangeAlerts, Kind.ChangeSource, Kind.NoteQuestions,
-            Kind.SetCondition,
+            Kind.SetCondition, Kind.NoteProof, Kind.NoteSave,
         ],
     };
 
@@ -62,6 +62,7 @@ public sealed class GatedOperationTests
             VolumeVerb.VolumeRead, VolumeVerb.VolumeWrite, VolumeVerb.VolumeMeasure, VolumeVerb.VolumeListSnapshots,
             VolumeVerb.VolumeClone, VolumeVerb.VolumeIdentify, VolumeVerb.VolumeCopy, VolumeVerb.VolumePutBack,
             VolumeVerb.VolumeLocate, VolumeVerb.VolumeCheck, VolumeVerb.VolumeReadAhead, VolumeVerb.VolumeKeepSnapshot,
+            VolumeVerb.VolumeKeepArrival,
         ],
     };
 

@@ -69,14 +69,14 @@ public sealed class UpdateChangeTests
     }
 
     [Fact]
-    public void After_several_failed_updates_the_finding_also_names_the_snapshot_before_the_first()
+    public void After_several_failed_updates_the_finding_also_names_the_way_before_the_first()
     {
         var story = new UpdateStory();
 
         foreach (var digest in new[] { "b", "c", "d" })
-            story.Fail(digest, snapshot: $"before-{digest}");
+            story.Fail(digest, isSaved: true);
 
-        Assert.Matches("--at before-d .* earlier failed .* --at before-b ", Assert.Single(story.Findings).Remedy);
+        Assert.Matches("--with-data`; .* earlier failed .* add --to ", Assert.Single(story.Findings).Remedy);
     }
 
     [Theory]

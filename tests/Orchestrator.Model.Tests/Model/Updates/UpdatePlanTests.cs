@@ -108,16 +108,12 @@ public sealed class UpdatePlanTests
     }
 
     [Fact]
-    public void An_update_needs_a_new_snapshot_on_the_standby_which_the_nodes_then_keep_for_a_week()
+    public void The_nodes_keep_the_snapshot_of_an_update_for_a_week()
     {
         var story = new StandbyStory();
         var (cluster, db) = (story.Cluster, story.Cluster.State.Services["shop/db"]);
-        UpdateSnapshots Find(long sinceMs) => UpdateSnapshots.Find(cluster.State, db, story.Facts, sinceMs);
-        Assert.Equal("no standby has a snapshot of volume shop_data, shop_log", Find(1).Obstacle);
         story.ReportCopy("b");
-        Assert.NotNull(Find(story.ClusterMs + 1).Obstacle);
-        var found = Find(story.ClusterMs).All;
-        Assert.Equal(["shop_data s", "shop_log s"], found.Select(snapshot => $"{snapshot.Volume} {snapshot.Name}"));
+        List<UpdateSnapshot> found = [new UpdateSnapshot { Volume = "shop_data", Name = "s" }];
 
         var details = new UpdateImage { Snapshots = { found } };
         cluster.Do(new NewImage("b", [], [], IsSame: false).Update(cluster.State, db, details));

@@ -54,11 +54,10 @@ internal sealed class UpdateStory
     }
 
     /// <summary>Lets the first replica with the new digest crash.</summary>
-    public void Fail(string digest, string name = "web", string? snapshot = null)
+    public void Fail(string digest, string name = "web", bool isSaved = false)
     {
         var update = Update(digest, name);
-        if (snapshot is not null)
-            update.UpdateImage.Snapshots.Add(new UpdateSnapshot { Volume = "shop_data", Name = snapshot });
+        update.UpdateImage.IsSaved = isSaved;
         Cluster.Do(update);
         Replica? Find() => Cluster.Live(name).Find(r => r.Spec.Container.ImageDigest == digest && r.IsServing());
         for (var steps = 0; Find() is null; steps++)
