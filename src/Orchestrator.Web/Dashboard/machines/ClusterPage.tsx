@@ -10,6 +10,7 @@ import { RareWork } from "../ui/RareWork";
 import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
 import { deletesBackups, readClusterPlan, refuseChanged, toPlanWords } from "../volumes/plans";
+import { Rehearsals } from "../volumes/Rehearsals";
 import { RegistryLogins } from "./RegistryLogins";
 
 const schedule = ["cluster", "backup", "schedule"];
@@ -27,6 +28,9 @@ export function ClusterPage() {
         <Loaded result={useCall("Api/ListVolumeBackups", {}, 10_000)}>
           {({ data }) => <NewestBackups data={data} />}
         </Loaded>
+      </Card>
+      <Card title="Rehearsals of backups">
+        <Loaded result={useCall("Api/ListStacks", {}, 10_000)}>{({ stacks }) => <Rehearsals stacks={stacks} />}</Loaded>
       </Card>
       <RegistryLogins />
       <Settings />

@@ -44,6 +44,7 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
           {text("Address of this page", "dashboard-url")}
         </div>
         <LinesField label="CA of the forge, if it is a private one" name="ca" value={known.ca} />
+        {check("Deploy a commit only if it first works on a copy of the data", "rehearse")}
         {check("Do not roll back after a commit has failed", "keep-failed")}
         {check("Decrypt the files of pull requests that come from no fork", "preview-sops")}
         {check("Make previews for forks, too, without data and secrets", "preview-forks")}

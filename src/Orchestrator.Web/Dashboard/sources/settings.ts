@@ -14,7 +14,7 @@ export const forges: Settings["forge"][] = [
 ];
 
 const previewSwitches = ["previews", "preview-sops", "preview-forks", "preview-statuses"];
-const switches = ["approve", "repair", "keep-failed", "allow-http", ...previewSwitches];
+const switches = ["approve", "repair", "rehearse", "keep-failed", "allow-http", ...previewSwitches];
 const lists = ["file", "profile", "env-file", "preview-env-file", "preview-bot", "adopt"];
 const texts = ["branch", "tags", "directory", "stack", "user", "forge", "forge-url", "dashboard-url"];
 
@@ -36,6 +36,7 @@ export function showSettings(known?: Settings): Values {
     timeout: seconds(known.timeoutMs),
     approve: flag(known.needsApproval),
     repair: flag(known.repairsDrift),
+    rehearse: flag(known.rehearses),
     "keep-failed": flag(known.keepsFailed),
     "allow-http": flag(known.allowsHttp),
     previews: flag(known.previews),
@@ -82,6 +83,7 @@ export function readSource(values: Values, known?: Source): RequestOf<"GitSource
     timeoutMs: ms("timeout"),
     needsApproval: !!values.approve,
     repairsDrift: !!values.repair,
+    rehearses: !!values.rehearse,
     keepsFailed: !!values["keep-failed"],
     allowsHttp: !!values["allow-http"],
     previews: !!values.previews,
