@@ -1,7 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
 parts=(shipped cluster manual examples recipes store search data weather peers release arm nftables)
 declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=1500 [peers]=720 [release]=1080
-  [manual]=600 [examples]=1200 [recipes]=600 [weather]=1320 [arm]=3600 [nftables]=600)
+  [manual]=600 [examples]=1200 [recipes]=780 [weather]=1320 [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -59,7 +59,7 @@ fetch_for_parts() {
   for part in "${chosen[@]}"; do
     case $part in
       shipped) scripts/setup.sh peers ;;
-      cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask &&
+      cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres mariadb nginx flask &&
         scripts/conda.sh vault ;;
       examples) scripts/setup.sh peers demo &&
         scripts/images.sh postgres postgres17 python redis patroni wordpress mariadb prometheus ;;
