@@ -80,7 +80,21 @@ measure_copy() { # STACK STANDBY
   port=$(orc preview ls "$1" -o json | jq -r '.[0].addresses[0]')
   size=$(PGPORT=${port%/*} sql "select pg_size_pretty(pg_database_size('postgres'))")
   echo "a preview of $size with x-orc-standby: $2 answers after $(($(now_ms) - began)) ms"
+  orc preview rm "$1.copy" >/dev/null
+  measure_release "$1" "$2"
   orc stack rm --wait "$1" >/dev/null
+}
+
+# Adds a job to the stack, once without and once with a rehearsal. The database stays as it is.
+measure_release() { # STACK STANDBY
+  local began flags file=$dir/laptop/standby.yaml
+  sed -i "s|^services:|&\n  job: {image: $registry/busybox:1, restart: 'no', command: 'true'}|" "$file"
+  for flags in --wait --rehearse; do
+    sed -i "s|command: 'true|& $flags|" "$file"
+    began=$(now_ms)
+    apply_again "$flags"
+    echo "a release with $flags and x-orc-standby: $2 takes $(($(now_ms) - began)) ms"
+  done
 }
 
 # The snapshots of the loading would otherwise need several times the room of the database.
