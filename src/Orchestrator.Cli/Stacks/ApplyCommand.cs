@@ -90,7 +90,7 @@ internal static class ApplyCommand
         session.Out.Write(
             session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(stack, answer.Actions));
         if (!session.Json && answer.Preview is { } preview)
-            session.Out.Write(PreviewCommands.Describe(preview));
+            session.Out.Write(PreviewText.Describe(preview));
         return change;
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Cli.Waiting;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 
@@ -42,7 +43,7 @@ internal static class PlanCommand
         session.Warn(plan.Warnings);
         session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
         if (!session.Json && plan.Preview is { Addresses.Count: > 0 } or { Rewrites.Count: > 0 })
-            session.Out.Write($"preview {spec.Name}:\n{PreviewCommands.DescribeHosts(plan.Preview)}");
+            session.Out.Write($"preview {spec.Name}:\n{PreviewText.DescribeHosts(plan.Preview)}");
         return ExitCode.Done;
     }
 

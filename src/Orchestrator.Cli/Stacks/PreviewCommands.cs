@@ -17,17 +17,6 @@ internal static class PreviewCommands
             List(shell), Password(shell), Remove(shell),
         };
 
-    /// <summary>Returns the lines that tell a user how to reach a preview.</summary>
-    public static string Describe(PreviewStatus preview) =>
-        $"preview {preview.Stack} ends on {Times.Of(preview.EndsMs)}\n"
-        + DescribeHosts(preview)
-        + (preview.Addresses.Any(address => address.StartsWith("http", StringComparison.Ordinal))
-            ? $"  password: orc preview password {preview.Stack}\n" : "");
-
-    public static string DescribeHosts(PreviewStatus preview) =>
-        string.Concat(preview.Rewrites.Select(line => $"  rewritten: {Text.OneLine(line)}\n"))
-        + string.Concat(preview.Addresses.Select(address => $"  address: {Text.OneLine(address)}\n"));
-
     private static Option<string?> Parent() =>
         Flag.Text("--name", "STACK", "the parent, if several stacks have a preview with this name", "-n");
 

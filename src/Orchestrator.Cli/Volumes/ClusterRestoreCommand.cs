@@ -3,7 +3,6 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Status;
@@ -65,7 +64,7 @@ internal sealed class ClusterRestoreCommand
         answer.Resolved = null;
         session.Warn(answer.Warnings);
         session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(answer))
-            : $"{Text.OneLine(answer.DataSteps[0])}\n{PreviewCommands.Describe(answer.Preview)}");
+            : $"{Text.OneLine(answer.DataSteps[0])}\n{PreviewText.Describe(answer.Preview)}");
         return await _waiting.WaitAsync(session, parse, stack, change, stop);
     }
 

@@ -28,7 +28,8 @@ public sealed partial class ComposeExampleTests
         var cluster = Cluster(example);
         cluster.Do(Specs.Put(Prepared(result.Spec!)));
         cluster.Settle();
-        foreach (var service in result.Spec!.Services.Where(s => s.Job?.Cron is null && s.Name != result.Spec.Preview?.Check))
+        var check = result.Spec!.Preview?.Check;
+        foreach (var service in result.Spec.Services.Where(s => s.Job?.Cron is null && s.Name != check))
         {
             var replicas = cluster.State.ReplicasOf($"shop/{service.Name}").All;
             var current = replicas.Where(r => r.IsLive() || Ends(service, result.Spec)).ToList();

@@ -8,8 +8,9 @@ test("a plan that is shown is read back unchanged", () => {
   for (const schedule of ["@every 6h", "0 3 * * *"]) {
     const ofVolume = { place: "s3://b/p", schedule, ...kept, endpoint: "https://s3", region: "eu" };
     const ofCluster = { ...ofVolume, everything: true, incremental: true };
-    assert.deepEqual(readPlan(showPlan(ofCluster)).plan, ofVolume);
-    assert.deepEqual(readClusterPlan(showPlan(ofCluster)).plan, ofCluster);
+    const stored = { ...ofCluster, rehearse: "off" };
+    assert.deepEqual(readPlan(showPlan(stored)).plan, ofVolume);
+    assert.deepEqual(readClusterPlan(showPlan(stored)).plan, ofCluster);
   }
 });
 
@@ -22,6 +23,7 @@ test("fewer weeks or months delete backups", () => {
     region: "",
     everything: true,
     incremental: false,
+    rehearse: "",
   };
   const values = showPlan(plan);
   assert.equal(describeKept(values), "3, 12 monthly");
