@@ -21,9 +21,10 @@ public static class StackPlan
         .. Settings(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec),
     ];
 
+    // The texts are compared, because messages are equal if one has `outside: false` and the other lacks the key.
     private static IEnumerable<PlannedAction> Settings(StackSpec? before, StackSpec after) =>
-        before is null || (before.Preview ?? new PreviewSettings()).Equals(after.Preview ?? new PreviewSettings()) ? []
-            : [Action(PlannedVerb.Update, "settings", "x-orc-preview", [])];
+        before is null || $"{before.Preview ?? new PreviewSettings()}" == $"{after.Preview ?? new PreviewSettings()}"
+            ? [] : [Action(PlannedVerb.Update, "settings", "x-orc-preview", [])];
 
     private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec, Func<string, bool> starts)
     {
