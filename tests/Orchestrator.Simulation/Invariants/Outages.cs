@@ -33,8 +33,9 @@ internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
                 _paged.Remove(service.Id);
             else
                 _unreachedAtMs[service.Id] = nowMs;
-        // An outage ends with its service. A later service of the same name may have one of its own.
-        _paged.IntersectWith(Cluster.Log.Newest.Services.Keys);
+        // An outage ends with its service, or with a scale to 0. A later start may have one of its own.
+        _paged.RemoveWhere(id => Cluster.Log.Newest.Services.GetValueOrDefault(id)
+            is null or { Spec: { Mode: ServiceMode.Replicated, Job: null, Replicas: 0 } });
         if (_loop.Next() is { } message)
             Read(message);
         foreach (var (id, sinceMs) in _since)
