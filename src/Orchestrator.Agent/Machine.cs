@@ -1,7 +1,9 @@
 using System.Net;
 using System.Runtime.InteropServices;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Local;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent;
 
@@ -20,6 +22,10 @@ internal static class Machine
         var address = options.Address ?? IPAddress.Loopback;
         var reservedNanoCpus = Math.Min(nanoCpus, options.ReservedNanoCpus ?? 0);
         var reservedMemory = Math.Min(memory, options.ReservedMemoryBytes ?? (options.MemoryBytes > 0 ? 0 : Reserve(memory)));
+        var gpus = MachineGpus.Find();
+        var resources = options.Resources.ToDictionary();
+        if (gpus.Gpus.Count > 0)
+            resources.TryAdd(GpuAsks.Resource, gpus.Gpus.Count);
         return new()
         {
             Address = address.ToString(),
@@ -44,7 +50,10 @@ internal static class Machine
             MemoryBytes = memory - reservedMemory,
             ReservedNanoCpus = reservedNanoCpus,
             ReservedMemoryBytes = reservedMemory,
-            GenericResources = { options.Resources.ToDictionary() },
+            GenericResources = { resources },
+            Gpus = { gpus.Gpus },
+            DeviceNames = { gpus.Names },
+            GpuObstacle = gpus.Obstacle,
             Os = "linux",
             Architecture = Architecture(RuntimeInformation.OSArchitecture),
             Version = typeof(Machine).Assembly.GetName().Version!.ToString(3),

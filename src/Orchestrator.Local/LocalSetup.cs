@@ -26,6 +26,7 @@ internal static class LocalSetup
         return options with
         {
             ImitatesDocker = record.Spec.DockerHostConfig.Length > 0,
+            Gpus = SpecMeaning.Gpus(spec, []),
             UnsetVariables = record.Spec.UnsetVariables,
             Mounts = [.. spec.Mounts.Select(Mount)],
             Limits = SpecMeaning.Limits(record.Spec.Limits),

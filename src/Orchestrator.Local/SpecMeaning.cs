@@ -4,6 +4,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Local;
 
@@ -13,7 +14,7 @@ internal static class SpecMeaning
 {
     private const string HostGateway = "host-gateway";
 
-    /// <summary>Translates everything except mounts and limits, which the caller must add.</summary>
+    /// <summary>Translates everything except mounts, limits and GPUs, which the caller must add.</summary>
     /// <param name="spec">The spec of the container.</param>
     /// <param name="id">The id of the container.</param>
     /// <param name="image">The image, which this node has already.</param>
@@ -57,7 +58,8 @@ internal static class SpecMeaning
             Privileged = spec.Privileged,
             Ulimits = [.. spec.Ulimits.Select(u => new ResourceLimit(u.Name, u.Soft, u.Hard))],
             Sysctls = new Dictionary<string, string>(spec.Sysctls),
-            Devices = [.. spec.Devices.Select(d => new DeviceMapping(d.Source, d.Target, d.Permissions))],
+            Devices = [.. spec.Devices.Where(d => !GpuAsks.IsCdiName(d.Source))
+                .Select(d => new DeviceMapping(d.Source, d.Target, d.Permissions))],
             DeviceRules = spec.DeviceRules,
             AddGroups = spec.GroupAdd,
             ShmSizeBytes = spec.ShmSizeBytes,
@@ -68,6 +70,24 @@ internal static class SpecMeaning
             LogBytesMax = spec.Log?.MaxSizeBytes ?? 0,
             LogFilesMax = spec.Log is { Discards: true } ? ContainerOptions.NoLogFiles : spec.Log?.MaxFiles ?? 0,
         };
+    }
+
+    /// <param name="chosen">The GPUs that the scheduler has chosen. Without any, a count takes the first ones.</param>
+    /// <exception cref="ContainerException">The machine lacks a device.</exception>
+    public static GpuAccess Gpus(ContainerSpec spec, IReadOnlyList<int> chosen)
+    {
+        var hasFiles = spec.Privileged || spec.Devices.Any(device => !GpuAsks.IsCdiName(device.Source));
+        var request = new GpuRequest
+        {
+            TakesAll = spec.GpuEntries().Contains(GpuAsks.All), Names = [.. spec.NamedGpus()],
+            // A reservation beside device files only counts, because those files may be of any GPU.
+            Positions = hasFiles && spec.Gpus.Length == 0 ? []
+                : chosen.Count > 0 ? chosen : [.. Enumerable.Range(0, spec.CountedGpus())],
+            CdiDevices = [.. spec.Devices.Select(device => device.Source).Where(GpuAsks.IsCdiName)],
+            Capabilities = spec.GpuCapabilities,
+            IsOptional = spec.Gpus.Length == 0 || (hasFiles && spec.GpuEntries().All(entry => entry == GpuAsks.Any)),
+        };
+        return request.WantsGpus || request.CdiDevices.Count > 0 ? MachineGpus.Find().Give(request) : GpuAccess.None;
     }
 
     // Returns the entries of /etc/hosts that lead from the container's hostname to its addresses. A container without a

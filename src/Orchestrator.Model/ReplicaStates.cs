@@ -66,5 +66,7 @@ public static class ReplicaStates
         LostAs = replica.LostAs,
         SlotHostname = replica.SlotHostname,
         OneAttempt = replica.OneAttempt,
+        SizeBytes = replica.SizeBytes,
+        Gpus = { replica.Gpus },
     };
 }

@@ -91,6 +91,7 @@ public sealed class SeedTests
     [InlineData(ReleaseStory.FirstSeedWithDefaults)]
     [InlineData(NodeStory.FirstSeed)]
     [InlineData(MoveStory.FirstSeed)]
+    [InlineData(SizeStory.FirstSeed)]
     [InlineData(LossStory.FirstSeed)]
     public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
         Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),

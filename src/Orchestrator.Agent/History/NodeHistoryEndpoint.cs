@@ -36,7 +36,11 @@ internal sealed class NodeHistoryEndpoint(
         };
         foreach (var (replica, container) in Containers)
             if (container is { State: ContainerState.Running, Record.Process: { } process })
-                counters.Replicas[container.Id] = CountersOf(engine.CgroupOf(container).Usage(process.Pid), replica);
+            {
+                var group = engine.CgroupOf(container);
+                counters.Replicas[container.Id] = CountersOf(group.Usage(process.Pid), replica);
+                counters.HeldBytes[container.Id] = group.HeldBytes();
+            }
         counters.Disks.Add((await _disks.AskAsync([options.DataDirectory])).Values.Select(found => found.Disk));
         counters.Disks.Add(await _disks.VolumesAsync(options.DataDirectory));
         return counters;

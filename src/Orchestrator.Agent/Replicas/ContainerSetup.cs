@@ -29,7 +29,7 @@ public static class ContainerSetup
             Limits = Limits(replica.Spec),
             SuppliesZone = true,
             Input = replica.AwaitsClient && spec.StdinOpen && !spec.Tty ? ContainerInput.UntilDetach : options.Input,
-            Gpus = GpuAccess.Of(spec.Gpus, Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin"),
+            Gpus = SpecMeaning.Gpus(spec, replica.Gpus),
             // Programs of a replica cannot gain privileges, for example by a set-uid bit, unless the compose file
             // allows it. In containers of `orc run`, they can by default.
             NoNewPrivileges = !spec.SecurityOptions.Any(o => o is "no-new-privileges:false" or "no-new-privileges=false"),

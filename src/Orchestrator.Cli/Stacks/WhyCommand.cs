@@ -19,7 +19,7 @@ internal static class WhyCommand
         {
             var answer = await session.Api.WhyReplicaAsync(new WhyReplicaRequest { Replica = parse.GetRequiredValue(replica) }, cancellationToken: cancellation);
             if (!session.Json)
-                session.Out.Write(Headline(answer) + "\n" + Sleep(answer));
+                session.Out.Write(Headline(answer) + "\n" + Line(answer.Sleep) + Line(answer.Size));
             session.Show(() => JsonOutput.Of(answer), () => Table(answer));
             if (!session.Json)
                 session.Out.Write(Remedies(answer));
@@ -27,8 +27,7 @@ internal static class WhyCommand
         });
     }
 
-    private static string Sleep(WhyReplicaResponse answer) =>
-        answer.Sleep.Length > 0 ? Text.OneLine(answer.Sleep) + "\n" : "";
+    private static string Line(string text) => text.Length > 0 ? Text.OneLine(text) + "\n" : "";
 
     private static string Remedies(WhyReplicaResponse answer) => string.Concat(
         from node in answer.Nodes
@@ -60,7 +59,7 @@ internal static class WhyCommand
         node is { Refusal.Length: 0, StartFailure.Length: > 0 }
             ? "nothing, but it is the last choice, because replicas failed to start there: "
                 + $"{Text.OneLine(node.StartFailure)}"
-            : node.Refusal;
+            : node.Drawback.Length > 0 ? $"nothing, but {Text.OneLine(node.Drawback)}" : node.Refusal;
 
     private static string Group(NodeVerdict node, string field) =>
         node.Groups.FirstOrDefault(g => g.Field == field) is { } group ? $"{(group.Value.Length > 0 ? group.Value : "(none)")}: {Number(group.Replicas)}" : "";

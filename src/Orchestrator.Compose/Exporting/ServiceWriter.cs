@@ -142,24 +142,30 @@ internal static class ServiceWriter
         { "cgroup", container.CgroupMode },
         { "devices", List(container.Devices.Select(Device)) },
         { "device_cgroup_rules", List(container.DeviceRules) },
-        { "gpus", Gpus(container.Gpus) },
+        { "gpus", Gpus(container) },
     };
 
     private static YamlNode Device(Device device)
     {
         var (target, permissions) =
             (If(device.Target != device.Source, device.Target), If(device.Permissions != "rwm", device.Permissions));
-        return (device.Source + target).Contains(':')
+        return (device.Source + target).Contains(':') && !GpuAsks.IsCdiName(device.Source)
             ? new Section { { "source", device.Source }, { "target", target }, { "permissions", permissions } }.Node
             : Text(string.Join(':', new[] { device.Source, target, permissions }.Where(part => part.Length > 0)));
     }
 
-    private static YamlNode? Gpus(string gpus) => gpus switch
+    private static YamlNode? Gpus(ContainerSpec container)
     {
-        "" => null,
-        "all" => Text(gpus),
-        _ => List([new Section { { "device_ids", Line(gpus.Split(',')) } }.Node]),
-    };
+        if (container is { Gpus: "" or GpuAsks.All, GpuCapabilities.Count: 0 })
+            return container.Gpus.Length > 0 ? Text(container.Gpus) : null;
+        return List(container.GpuEntries().Select(entry => new Section
+        {
+            { "driver", If(entry == GpuAsks.Any, container.GpuDriver) },
+            { "count", entry switch { GpuAsks.Any => "1", GpuAsks.All => entry, _ => "" } },
+            { "device_ids", entry is GpuAsks.Any or GpuAsks.All ? null : Line([entry]) },
+            { "capabilities", Line(container.GpuCapabilities) },
+        }.Node));
+    }
 
     private static Section Kernel(ContainerSpec container, Resources limits) => new Section
     {

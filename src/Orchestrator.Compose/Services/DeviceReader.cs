@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 
@@ -47,7 +48,9 @@ internal static partial class DeviceReader
 
     private static void ReadShort(Field item, Device device)
     {
-        var parts = (item.Text(Short) ?? "/").Split(':');
+        var text = item.Text(Short) ?? "/";
+        // The name of a MIG device has a colon.
+        var parts = GpuAsks.IsCdiName(text) ? [text] : text.Split(':');
         if (parts.Length > 1 && IsPermissions(parts[^1]))
             (device.Permissions, parts) = (parts[^1], parts[..^1]);
         device.Source = parts[0];
@@ -61,10 +64,10 @@ internal static partial class DeviceReader
 
     private static void Check(Field item, Device device)
     {
-        if (device.Source.Contains('=', StringComparison.Ordinal) && !device.Source.StartsWith('/'))
-            item.Refuse(
-                $"\"{device.Source}\" is the name of a CDI device, which is not supported; write the paths of the "
-                + "device files, such as /dev/fuse");
+        if (GpuAsks.IsCdiName(device.Source))
+            item.RefuseIf(
+                device.Target != device.Source || device.Permissions != "rwm",
+                "is the name of a CDI device, whose file decides the paths and permissions; write only the name");
         else if (!device.Source.StartsWith('/') || !device.Target.StartsWith('/') || !IsPermissions(device.Permissions))
             item.Expected($"{Short}, or a mapping with source, target and permissions");
     }

@@ -1,15 +1,16 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 
 /// <summary>
 /// Reads gpus and deploy.resources.reservations.devices. A service can ask for all GPUs of a machine, for some by their
-/// numbers, or for a number of them.
+/// names, or for a number of them.
 /// </summary>
 internal static class GpuReader
 {
-    private const string Gpu = "gpu", All = "all";
+    private const string All = GpuAsks.All;
 
     private static readonly Keys<Asked> s_keys = new("a reserved device", new Dictionary<string, string>
     {
@@ -17,25 +18,25 @@ internal static class GpuReader
     })
     {
         { "driver", (f, a) => a.Driver = f.Text("the name of a driver such as nvidia") ?? "" },
-        { "capabilities", (f, a) => a.Kind = ReadKind(f) },
+        { "capabilities", (f, a) => a.Capabilities = ReadCapabilities(f) },
         { "count", (f, a) => a.Count = f.Node is Yaml.YamlScalar { Value: All or "-1" } ? null : f.Integer(1) ?? 1 },
-        { "device_ids", (f, a) => a.Ids = [.. f.Items("a list of numbers").Select(ReadId)] },
+        { "device_ids", (f, a) => a.Ids = [.. f.Items("a list of numbers or UUIDs").Select(ReadId)] },
     };
 
     /// <summary>Reads gpus, which is "all" or a list of devices.</summary>
     public static void Read(Field field, ServiceDraft service)
     {
         if (!field.IsList)
-            service.Container.Gpus = field.OneOf(All) ?? "";
+            GpuAsks.Add(service.Container, "", [], field.OneOf(All) is null ? 0 : null, []);
         else
             foreach (var item in field.Items())
-                Read(item, service, Gpu);
+                Read(item, service, isGpu: true);
     }
 
     public static void ReadReserved(Field field, ServiceDraft service)
     {
         foreach (var item in field.Items("a list of devices"))
-            Read(item, service, "");
+            Read(item, service, isGpu: false);
     }
 
     /// <summary>Reads <c>runtime: nvidia</c>. That runtime takes the GPUs from a variable of the container.</summary>
@@ -47,57 +48,62 @@ internal static class GpuReader
             var named = service.Container.Environment.GetValueOrDefault("NVIDIA_VISIBLE_DEVICES", All);
             if (service.Container.Gpus.Length > 0 || named is "" or "none" or "void")
                 return;
-            if (named == All || named.Split(',').All(IsId))
-                service.Container.Gpus = named;
+            if (named.Split(',').All(IsId))
+                GpuAsks.Add(service.Container, "", [], null, named.Split(','));
             else
-                field.RefuseKey(
-                    $"NVIDIA_VISIBLE_DEVICES is \"{named}\"; expected all, none, or numbers of GPUs such as 0,1");
+                field.RefuseKey($"NVIDIA_VISIBLE_DEVICES is \"{named}\"; expected all, none, or GPUs such as 0,1");
         }));
     }
 
-    private static void Read(Field item, ServiceDraft service, string kind)
+    private static void Read(Field item, ServiceDraft service, bool isGpu)
     {
-        var asked = new Asked { Kind = kind };
+        var asked = new Asked();
         var before = item.Report.ErrorCount;
         s_keys.Read(item, asked);
         if (item.Report.ErrorCount > before)
             return;
-        if (asked.Kind.Length == 0)
+        isGpu |= asked.Capabilities.Any(GpuAsks.IsCapability) || asked.Driver == "cdi";
+        if (!isGpu && asked.Capabilities.Count == 0)
             item.Refuse("has no `capabilities`; add `capabilities: [gpu]`");
         else if (asked is { Ids.Count: > 0, HasCount: true })
             item.Refuse("has both count and device_ids; keep one of them");
-        else if (asked.Count is { } count)
-            Reserve(item, service, asked.Kind, count);
-        else if (asked.Kind != Gpu)
-            item.Refuse(
-                $"asks for all devices with the capability {asked.Kind}, which is possible only for gpu; write a "
-                + "number as `count`, and list the device files under `devices` of the service");
+        else if (!isGpu)
+            Reserve(item, service, asked.Capabilities[0], asked.Count);
+        else if (asked.Count + service.Container.CountedGpus() > GpuAsks.MaxCount)
+            item.Refuse($"asks for more than {GpuAsks.MaxCount} GPUs; write a lower count, or `count: all`");
         else
-            service.Container.Gpus = asked.Ids.Count > 0 ? string.Join(',', asked.Ids) : All;
+            GpuAsks.Add(service.Container, asked.Driver, asked.Capabilities, asked.Count, asked.Ids);
     }
 
-    private static void Reserve(Field item, ServiceDraft service, string kind, int count)
+    private static void Reserve(Field item, ServiceDraft service, string kind, int? count)
     {
+        if (count is null)
+        {
+            item.Refuse(
+                $"asks for all devices with the capability {kind}, which is possible only for gpu; write a "
+                + "number as `count`, and list the device files under `devices` of the service");
+            return;
+        }
         var generic = (service.Spec.Reservations ??= new Resources()).Generic;
-        generic[kind] = (generic.TryGetValue(kind, out var before) ? before : 0) + count;
+        generic[kind] = (generic.TryGetValue(kind, out var before) ? before : 0) + count.Value;
         service.Stack.AtLast(() => item.RefuseIf(
             service.Container is { Devices.Count: 0, Gpus.Length: 0, Privileged: false },
             "only chooses nodes with enough devices, but gives containers no access to them; also list the device "
-            + $"files under `devices` of the service{(kind == Gpu ? ", or write `count: all` or `device_ids`" : "")}"));
+            + "files under `devices` of the service"));
     }
 
-    private static string ReadKind(Field field) =>
-        field.Items("a list of capabilities such as [gpu]").Select(c => c.Text("a capability") ?? "").FirstOrDefault("");
+    private static List<string> ReadCapabilities(Field field) =>
+        [.. field.Items("a list of capabilities such as [gpu]").Select(each => each.Text("a capability") ?? "")];
 
     private static string ReadId(Field item)
     {
         var id = item.Written("the number of a GPU") ?? "0";
         if (!IsId(id))
-            item.Expected("the number of a GPU such as \"0\"");
+            item.Expected("the number or the UUID of a GPU, such as \"0\"");
         return id;
     }
 
-    private static bool IsId(string text) => text.Length is > 0 and <= 3 && text.All(char.IsAsciiDigit);
+    private static bool IsId(string text) => GpuAsks.IsName(text) || GpuAsks.IsCdiName(text);
 
     private sealed class Asked
     {
@@ -105,7 +111,7 @@ internal static class GpuReader
 
         public string Driver { get; set; } = "";
 
-        public string Kind { get; set; } = "";
+        public List<string> Capabilities { get; set; } = [];
 
         public bool HasCount { get; private set; }
 

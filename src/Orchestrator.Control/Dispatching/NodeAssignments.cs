@@ -253,6 +253,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         Desired = DesiredOf(replica),
         Spec = SpecTemplates.Fill(StableIdentity.SpecOf(SpecOf(state, replica), replica.Slot), ValuesOf(state, replica))
             .WithHostname(replica.SlotHostname),
+        Gpus = { replica.Gpus },
         ServiceRemoved = IsRemoved(state, replica),
         GivenUp = IsGivenUp(replica),
         ImageIsMade = MadeImages.Has(state, replica.Spec.Container?.ImageDigest ?? ""),

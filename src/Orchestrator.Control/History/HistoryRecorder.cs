@@ -6,6 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.History;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.History;
@@ -50,15 +51,21 @@ internal sealed class HistoryRecorder(
         }
     }
 
-    public async Task RecordMetricsAsync(CancellationToken cancellation)
+    /// <param name="propose">Stores what the measurements say about sizes.</param>
+    public async Task RecordMetricsAsync(Func<Operation, Task> propose, CancellationToken cancellation)
     {
         try
         {
+            var sizes = SizeWatch.None;
             // The middle of each step is chosen, so that a timer that is a little early measures no step twice.
             for (var (counters, stepMs) = (new Dictionary<string, NodeCounters>(), HistoryTier.All[0].StepMs); ;)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(stepMs * 1.5 - NowMs % stepMs), time, cancellation);
+                var state = store.State;
                 Counters = counters = await MeasureAsync(counters, cancellation);
+                (sizes, var note) = sizes.Look(state, counters, NowMs);
+                if (note is not null)
+                    await propose(note);
             }
         }
         finally

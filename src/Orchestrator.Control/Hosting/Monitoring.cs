@@ -51,7 +51,9 @@ internal sealed class Monitoring : IAsyncDisposable
     public void Lead(LeaderWork work)
     {
         work.AddLoop("history of events", _recorder.RecordEventsAsync);
-        work.AddLoop("history of metrics", _recorder.RecordMetricsAsync);
+        work.AddLoop(
+            "history of metrics",
+            stop => _recorder.RecordMetricsAsync(note => work.Proposals.ProposeAsync([note], stop), stop));
         work.AddLoop("alerts", stop => _alerts.RunAsync(work, () => FindForAlerts(work), stop));
         work.AddLoop("forecasts", work.Keep(new ForecastLoop(work, () => _recorder.Counters)).RunAsync);
     }

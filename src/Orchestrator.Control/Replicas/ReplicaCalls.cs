@@ -4,6 +4,7 @@ using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -59,8 +60,11 @@ internal static class ReplicaCalls
         return told;
     }
 
-    public static WhyReplicaResponse Why(ClusterState state, Replica replica) =>
-        new() { Replica = replica, Nodes = { PlacementReview.Of(state, replica) } };
+    public static WhyReplicaResponse Why(ClusterState state, Replica replica) => new WhyReplicaResponse
+    {
+        Replica = replica, Nodes = { PlacementReview.Of(state, replica) },
+        Size = Sizes.Describe(replica.Spec, state.Services[replica.ServiceId].MeasuredBytes()),
+    };
 
     // Returns whether the replica is the newest of its slot. It is listed even after its end, because it shows why the
     // slot is not running. Earlier runs of a job are left out.

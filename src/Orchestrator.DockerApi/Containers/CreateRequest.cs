@@ -36,6 +36,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
                 !text.Contains('=')).Except(body["Env"].Variables.Keys) },
         };
         spec.Container.MergeFrom(ReadIsolation());
+        spec.Container.MergeFrom(ReadGpus());
         spec.Container.Labels.MergeFrom(body["Labels"].Map);
         AddNetworks(spec);
         if (LocalNetworks.AreJoined(spec.Network))
@@ -62,7 +63,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
         size.Items is [{ Number: > 0 and <= ushort.MaxValue } rows, { Number: > 0 and <= ushort.MaxValue } columns]
             ? new() { Rows = (uint)rows.Number, Columns = (uint)columns.Number } : null;
 
-    // A warning is not enough for these, because the container would be less isolated or lack its devices.
+    // A warning is not enough for these, because the container would be less isolated or lack its volumes.
     private void RefuseMissingFeatures()
     {
         if (_host["Isolation"].Text.ToLowerInvariant() is not ("" or "default")
@@ -71,8 +72,24 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
                 $"Invalid isolation: \"{_host["Isolation"].Text}\" - expected default, user or sandbox");
         _host["UsernsMode"].OneOf("host");
         _host["VolumeDriver"].OneOf("local");
-        if (_host["DeviceRequests"].Items.Count > 0)
-            throw DockerException.Failed("could not select device driver: only services get GPUs; use --device here");
+    }
+
+    private ContainerSpec ReadGpus()
+    {
+        var spec = new ContainerSpec();
+        foreach (var request in _host["DeviceRequests"].Items)
+        {
+            var (driver, ids, count) = (request["Driver"].Text, request["DeviceIDs"].Texts, request["Count"].Number);
+            var capabilities = request["Capabilities"].Items.SelectMany(list => list.Texts).ToList();
+            if (driver is not ("cdi" or "nvidia") && !capabilities.Exists(GpuAsks.IsCapability))
+                throw DockerException.Failed($"could not select device driver \"{driver}\": expected a GPU, or cdi");
+            if (count + spec.CountedGpus() > GpuAsks.MaxCount)
+                throw request["Count"].Refuse($"at most {GpuAsks.MaxCount}");
+            if (!ids.All(id => GpuAsks.IsName(id) || GpuAsks.IsCdiName(id)))
+                throw request["DeviceIDs"].Refuse("numbers, UUIDs or CDI names");
+            GpuAsks.Add(spec, driver, capabilities, count < 0 ? null : (int)count, ids);
+        }
+        return spec;
     }
 
     private ContainerSpec ReadProcess() => new()

@@ -20,7 +20,7 @@ internal static class SentHostConfig
         "SecurityOpt", "StorageOpt", "Sysctls", "UTSMode", "Ulimits", "UsernsMode", "VolumeDriver", "VolumesFrom",
         "BlkioWeightDevice", "BlkioDeviceReadBps", "BlkioDeviceWriteBps", "BlkioDeviceReadIOps", "BlkioDeviceWriteIOps",
         "OomKillDisable", "KernelMemory", "KernelMemoryTCP", "CpuRealtimePeriod", "CpuRealtimeRuntime", "CpuCount",
-        "CpuPercent", "Cgroup", "ContainerIDFile",
+        "CpuPercent", "Cgroup", "ContainerIDFile", "DeviceRequests",
     ];
 
     // The options of a network file system or of a log driver can contain a password.

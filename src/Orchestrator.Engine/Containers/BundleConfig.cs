@@ -42,7 +42,11 @@ internal sealed record BundleConfig(
             Domainname = Options.Domainname.Length > 0 && !Options.HostUts ? Options.Domainname : null,
             Process = ProcessSection(capabilities),
             Root = new RootConfig { Path = Path.Combine(Directory, Bundle.RootDirectory), Readonly = Options.ReadOnly },
-            Mounts = [.. DefaultMounts().Where(d => !Mounts.Any(m => m.Target == d.Destination)), .. Mounts.Select(ToConfig)],
+            Mounts =
+            [
+                .. DefaultMounts().Where(d => !Mounts.Any(m => m.Target == d.Destination)), .. Mounts.Select(ToConfig),
+                .. Options.Gpus.Mounts,
+            ],
             Linux = new LinuxConfig
             {
                 Namespaces = [.. Namespaces(), .. IsolatingNamespaces()],
@@ -55,7 +59,7 @@ internal sealed record BundleConfig(
                 Seccomp = Seccomp(capabilities),
             },
             Annotations = Annotations(),
-            Hooks = Options.Gpus.Hook is { } hook ? new HooksConfig { Prestart = [hook] } : null,
+            Hooks = Options.Gpus.ToHooks(),
         };
     }
 
@@ -82,8 +86,8 @@ internal sealed record BundleConfig(
         // With its own group in the list, a process cannot lose that group by running a set-group-id program.
         User = new UserConfig
         {
-            Uid = User.Uid, Gid = User.Gid, AdditionalGids = [.. User.AdditionalGids.Prepend(User.Gid).Distinct()],
-            Umask = Options.Umask,
+            Uid = User.Uid, Gid = User.Gid, Umask = Options.Umask,
+            AdditionalGids = [.. User.AdditionalGids.Prepend(User.Gid).Union(Options.Gpus.Groups)],
         },
         // A container whose user is not root starts without capabilities. They stay in the bounding set, which is the
         // maximum that a process can get. So programs with file capabilities still get them.

@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Engine.Images;
+using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -196,7 +197,12 @@ public sealed record ResourceLimit(string Name, long Soft, long Hard);
 /// <param name="Target">The path in the container.</param>
 /// <param name="Permissions">The letters of the permitted operations: "r" to read, "w" to write, and "m" to create
 /// device files.</param>
-public sealed record DeviceMapping(string Source, string Target, string Permissions);
+public sealed record DeviceMapping(string Source, string Target, string Permissions)
+{
+    /// <summary>It serves if the source is missing, because a driver may create its files only at their first use.
+    /// </summary>
+    public DeviceConfig? Described { get; init; }
+}
 
 public sealed record HostEntry(IPAddress Address, string Name);
 

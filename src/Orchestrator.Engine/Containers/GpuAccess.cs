@@ -2,64 +2,45 @@ using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Engine.Containers;
 
-/// <summary>
-/// Gives a container access to GPUs of this machine. For NVIDIA GPUs, a hook of NVIDIA's container toolkit adds the
-/// driver's libraries, as with Docker.
-/// </summary>
-/// <param name="Devices">The device files to create in the container.</param>
-/// <param name="Environment">Variables that tell the hook which GPUs to use.</param>
-/// <param name="Hook">The program that the runtime calls before it starts the container, or null if none is
-/// needed.</param>
-public sealed record GpuAccess(
-    IReadOnlyList<DeviceMapping> Devices, IReadOnlyList<string> Environment, HookConfig? Hook)
+/// <summary>What a container gets for its GPUs and its other CDI devices.</summary>
+public sealed record GpuAccess
 {
-    private const string HookName = "nvidia-container-runtime-hook", All = "all";
+    public static GpuAccess None { get; } = new GpuAccess();
 
-    public static GpuAccess None { get; } = new([], [], null);
+    public IReadOnlyList<DeviceMapping> Devices { get; init; } = [];
 
-    /// <param name="gpus">"all", or the numbers of NVIDIA GPUs separated by commas. If it is empty, the container gets
-    /// no GPU.</param>
-    /// <param name="searchPath">The directories in which the hook program is searched, separated by colons.</param>
-    /// <param name="devices">The directory of devices.</param>
-    /// <exception cref="ContainerException">The machine has no such GPU, or lacks software that the GPU
-    /// needs.</exception>
-    public static GpuAccess Of(string gpus, string searchPath, string devices = "/dev")
+    /// <summary>They replace the container's own variables of the same names.</summary>
+    public IReadOnlyList<string> Environment { get; init; } = [];
+
+    public IReadOnlyList<MountConfig> Mounts { get; init; } = [];
+
+    /// <summary>The stage is the name in a runtime's configuration, such as "createContainer".</summary>
+    public IReadOnlyList<(string Stage, HookConfig Hook)> Hooks { get; init; } = [];
+
+    public IReadOnlyList<uint> Groups { get; init; } = [];
+
+    public bool IsEmpty => Devices.Count + Mounts.Count + Hooks.Count == 0;
+
+    /// <summary>A later part wins where two name the same path or variable.</summary>
+    public static GpuAccess Join(IReadOnlyList<GpuAccess> parts) => new GpuAccess
     {
-        if (gpus.Length == 0)
-            return None;
-        var nvidia = Nvidia(devices).ToList();
-        if (nvidia.Count == 0)
-            return gpus == All && Rendering(devices).Any() ? new([.. Others(devices).Select(Mapping)], [], null)
-                : throw new ContainerException(
-                    $"the service asks for GPUs (gpus: {gpus}), but this machine has none that can be used");
-        var hook = searchPath.Split(':', StringSplitOptions.RemoveEmptyEntries)
-            .Select(d => Path.Combine(d, HookName)).FirstOrDefault(File.Exists)
-            ?? throw new ContainerException($"this machine has NVIDIA GPUs, but no {HookName}, which brings the driver's "
-                + "libraries into containers; install nvidia-container-toolkit");
-        var missing = gpus == All ? null
-            : gpus.Split(',').FirstOrDefault(g => !nvidia.Contains(Path.Combine(devices, "nvidia" + g)));
-        if (missing is not null)
-            throw new ContainerException(
-                $"this machine has no GPU number {missing}; it has {nvidia.Count} GPUs, and the first has the number "
-                + "0");
-        return new(
-            gpus == All ? [.. Others(devices).Select(Mapping)] : [], [$"NVIDIA_VISIBLE_DEVICES={gpus}"],
-            new HookConfig { Path = hook, Args = [HookName, "prestart"] });
-    }
+        Devices = KeepLast(parts.SelectMany(part => part.Devices), device => device.Target),
+        Environment = KeepLast(parts.SelectMany(part => part.Environment), variable => variable.Split('=')[0]),
+        Mounts = [.. KeepLast(parts.SelectMany(part => part.Mounts), mount => mount.Destination)
+            .OrderBy(mount => mount.Destination.Count(letter => letter == '/'))],
+        Hooks = [.. parts.SelectMany(part => part.Hooks)],
+        Groups = [.. parts.SelectMany(part => part.Groups).Distinct()],
+    };
 
-    private static DeviceMapping Mapping(string path) => new(path, path, "rw");
+    public HooksConfig? ToHooks() => Hooks.Count == 0 ? null : new HooksConfig
+    {
+        Prestart = HooksOf("prestart"), CreateRuntime = HooksOf("createRuntime"),
+        CreateContainer = HooksOf("createContainer"), StartContainer = HooksOf("startContainer"),
+        Poststart = HooksOf("poststart"), Poststop = HooksOf("poststop"),
+    };
 
-    private static IEnumerable<string> Nvidia(string devices) =>
-        Directory.EnumerateFiles(devices, "nvidia*")
-            .Where(p => Path.GetFileName(p)["nvidia".Length..] is { Length: > 0 } number && number.All(char.IsAsciiDigit));
+    private List<HookConfig> HooksOf(string stage) => [.. Hooks.Where(each => each.Stage == stage).Select(h => h.Hook)];
 
-    private static IEnumerable<string> Rendering(string devices) =>
-        Directory.Exists(Path.Combine(devices, "dri"))
-            ? Directory.EnumerateFiles(Path.Combine(devices, "dri"), "renderD*") : [];
-
-    // Returns the devices of GPUs that are not from NVIDIA. AMD GPUs also need the compute device /dev/kfd, which is
-    // not in /dev/dri like the others.
-    private static IEnumerable<string> Others(string devices) =>
-        Rendering(devices).Order(StringComparer.Ordinal)
-            .Concat(new[] { Path.Combine(devices, "kfd") }.Where(File.Exists));
+    private static List<T> KeepLast<T>(IEnumerable<T> all, Func<T, string> key) =>
+        [.. all.GroupBy(key).Select(same => same.Last())];
 }

@@ -42,6 +42,8 @@ internal static class HostDevices
 
     private static IEnumerable<HostDevice> Of(DeviceMapping mapping)
     {
+        if (mapping.Described is { } node && !Path.Exists(mapping.Source))
+            return [new HostDevice(node, Rule($"{node.Type} {node.Major}:{node.Minor} {mapping.Permissions}"))];
         var status = FileSystem.Status(Path.Exists(mapping.Source) ? Resolved(mapping.Source) : mapping.Source)
             ?? throw new ContainerException($"device \"{mapping.Source}\" does not exist on this machine")
                 .Because(RefusalCause.MissingDevice, mapping.Source);

@@ -29,7 +29,7 @@ internal static class IsolationChecks
     [
         (o.Privileged, "privileged"),
         (o.Devices.Count + o.DeviceRules.Count > 0, "devices"),
-        (o.Gpus.Devices.Any() || o.Gpus.Hook is not null, "GPUs"),
+        (!o.Gpus.IsEmpty, "GPUs"),
         (o.HostNetwork || o.HostPids || o.HostIpc || o.HostUts || o.HostCgroup, "a namespace of the host"),
         (o.Checkpoint is not null, "checkpoints"),
         // With this capability, a program could make its read-only mounts writable.

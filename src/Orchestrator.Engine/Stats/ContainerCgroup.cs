@@ -77,6 +77,15 @@ public sealed class ContainerCgroup
     /// <summary>Returns only the CPU time since the start and the used memory, which can be read fast.</summary>
     public (long CpuNs, long MemoryBytes) Load() => (CpuNs(), Memory());
 
+    /// <summary>Returns the memory without any file cache. Shared memory counts, because the kernel cannot drop it.
+    /// </summary>
+    public long HeldBytes()
+    {
+        var file = _group.FilePath("memory", "memory.stat");
+        return IsUnifiedMemory ? Field(file, "anon") + Field(file, "shmem")
+            : Field(file, "total_rss") + Field(file, "total_shmem");
+    }
+
     /// <summary>Returns the CPU time since the start.</summary>
     public long CpuNs() => _layout.Find("cpuacct") is { IsUnified: false }
         ? ReadLong("cpuacct", "cpuacct.usage")

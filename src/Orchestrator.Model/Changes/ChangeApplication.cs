@@ -3,6 +3,7 @@ using Orchestrator.Model.Images;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Nodes;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
@@ -107,6 +108,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.ForgetPreview => PreviewChanges.Forget(draft, operation.ForgetPreview),
         Operation.KindOneofCase.NotePreviewData => PreviewDataChanges.Note(draft, operation.NotePreviewData),
         Operation.KindOneofCase.NoteProof => Proofs.Note(draft, operation.NoteProof),
+        Operation.KindOneofCase.NoteSizes => SizeChanges.Note(draft, operation.NoteSizes),
         Operation.KindOneofCase.NoteSave => DataSaves.Note(draft, operation.NoteSave),
         Operation.KindOneofCase.SwitchStack => StackStops.Switch(draft, operation.SwitchStack),
         Operation.KindOneofCase.NotePulled => PulledImages.Note(draft, operation.NotePulled),

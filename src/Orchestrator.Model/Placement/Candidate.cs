@@ -10,6 +10,7 @@ internal sealed class Candidate
     private readonly NodeReplicas _held;
     private List<PortSpec>? _hostPorts;
     private Dictionary<string, long>? _reservedGeneric;
+    private GpuHolds? _gpus;
 
     public Candidate(ClusterState state, Node node)
     {
@@ -17,6 +18,7 @@ internal sealed class Candidate
         Live = _held.Live;
         FreeNanoCpus = (node.Description?.NanoCpus ?? 0) - _held.ReservedNanoCpus;
         FreeMemoryBytes = (node.Description?.MemoryBytes ?? 0) - _held.ReservedMemoryBytes;
+        SpareBytes = (node.Description?.MemoryBytes ?? 0) - _held.SizeBytes;
         Filed = Rank;
     }
 
@@ -30,21 +32,30 @@ internal sealed class Candidate
 
     public long FreeMemoryBytes { get; private set; }
 
+    /// <summary>The memory that the <see cref="Sizes"/> of the replicas leave. It may be negative.</summary>
+    public long SpareBytes { get; private set; }
+
+    public GpuHolds Gpus => _gpus ??= new GpuHolds(
+        Node.Description ?? new NodeDescription(), _held.All.Values.Where(replica => replica.IsLive()));
+
     /// <summary>The replicas that the state has on this node, but that the scheduler treats as ended. So it can see how
     /// much room the node has without them.</summary>
     public IReadOnlyList<Replica> Gone { get; private set; } = [];
 
     public bool TakesReplicas => Node.Answers() && !Node.IsDraining();
 
-    public NodeRank Rank => new(NodeRank.Share(Node, FreeNanoCpus, FreeMemoryBytes), Live, Node.Id);
+    public NodeRank Rank => NodeRank.Of(Node, FreeNanoCpus, SpareBytes, Live);
 
     /// <summary>The rank under which the scheduler's sorted set stores the node. The node's real rank may have changed
     /// since, but the set can find and remove the node only by this one.</summary>
     public NodeRank Filed { get; set; }
 
-    public void Place(ServiceSpec spec)
+    public void Hold(Replica replica) => _gpus = Gpus.With(replica);
+
+    public void Place(ServiceSpec spec, long measuredBytes = 0)
     {
         Live++;
+        SpareBytes -= Sizes.Of(spec, measuredBytes);
         FreeNanoCpus -= spec.Reservations?.NanoCpus ?? 0;
         FreeMemoryBytes -= spec.Reservations?.MemoryBytes ?? 0;
         // The ports and resources in use are read from the state when they are first needed. The state does not contain
@@ -64,9 +75,11 @@ internal sealed class Candidate
         var later = (Candidate)MemberwiseClone();
         (later._hostPorts, later._reservedGeneric) = ([.. HeldPorts()], new(ReservedGeneric(), StringComparer.Ordinal));
         later.Gone = [.. Gone, .. ended];
-        foreach (var spec in later.Gone.Skip(Gone.Count).Select(r => r.Spec))
+        later._gpus = Gpus.Without(later.Gone);
+        foreach (var (spec, measuredBytes) in later.Gone.Skip(Gone.Count).Select(r => (r.Spec, r.SizeBytes)))
         {
             later.Live--;
+            later.SpareBytes += Sizes.Of(spec, measuredBytes);
             later.FreeNanoCpus += spec.Reservations?.NanoCpus ?? 0;
             later.FreeMemoryBytes += spec.Reservations?.MemoryBytes ?? 0;
             foreach (var port in HostPortsOf(spec))
@@ -80,7 +93,8 @@ internal sealed class Candidate
     /// left them out.</summary>
     public void Return(Replica replica)
     {
-        Place(replica.Spec);
+        Place(replica.Spec, replica.SizeBytes);
+        Hold(replica);
         Gone = [.. Gone.Where(r => r.Id != replica.Id)];
     }
 

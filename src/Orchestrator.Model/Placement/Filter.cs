@@ -28,15 +28,6 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes are about to leave its node.</summary>
     public static Filter EvenIfDrained { get; } = new("", _ => true);
 
-    /// <summary>Nodes must have a GPU, but the number does not matter, because containers that ask for all GPUs of a
-    /// machine share them.</summary>
-    public static Filter HasGpu { get; } = new(
-        "has no GPU (orcd agent --resource gpu=N)",
-        c => c.Node.Description?.GenericResources.GetValueOrDefault(Gpu) > 0);
-
-    /// <summary>The name of GPUs among the generic resources of a node.</summary>
-    public const string Gpu = "gpu";
-
     /// <summary>The rest of a sentence whose subject is one refused node.</summary>
     public string Predicate => this == Ready || this == NotDrained || this == StaysOn ? $"is {Explain}" : Explain;
 
@@ -53,7 +44,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     /// <summary>Returns the filters of a spec. The first failing filter explains the refusal, so the most helpful ones
     /// come first.</summary>
-    public static IReadOnlyList<Filter> Of(ServiceSpec spec)
+    public static IReadOnlyList<Filter> Of(ServiceSpec spec, string stack = "")
     {
         var filters = new List<Filter> { Ready, NotDrained, StaysOn };
         if (spec.Platform.Length > 0)
@@ -67,9 +58,9 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
             filters.Add(OfCpus(cpus.NanoCpus));
         if (spec.Reservations is { MemoryBytes: > 0 } memory)
             filters.Add(OfMemory(memory.MemoryBytes));
-        filters.AddRange((spec.Reservations?.Generic ?? []).OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => OfGeneric(g.Key, g.Value)));
-        if (spec.Container is { Gpus.Length: > 0 })
-            filters.Add(HasGpu);
+        filters.AddRange((spec.Reservations?.Generic ?? []).Where(generic => generic.Key != GpuAsks.Resource)
+            .OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => OfGeneric(g.Key, g.Value)));
+        filters.AddRange(GpuFilters.Of(spec, stack));
         filters.AddRange(Candidate.HostPortsOf(spec).Select(OfHostPort));
         return filters;
     }

@@ -2,7 +2,8 @@ namespace Orchestrator.Model.Placement;
 
 /// <summary>The nodes that may take the next replica of one service, best first. Most come from a ranking, which is
 /// read only as far as needed. With the strategy spread, nodes that already run the service come after all others. With
-/// binpack, they are ranked like the others. Nodes on which replicas failed to start lately come last.</summary>
+/// binpack, they are ranked like the others. Nodes on which replicas failed to start lately, and those with a
+/// <see cref="Drawback"/>, are ranked when the others are used up.</summary>
 /// <param name="placing">The rules of the service that is being placed.</param>
 /// <param name="ranking">All possible nodes, in the order of the service's strategy.</param>
 /// <param name="running">The nodes that already run the service. They are read when the others are used up.</param>
@@ -10,7 +11,7 @@ internal sealed class NodeQueue(Placing placing, IEnumerator<Candidate> ranking,
 {
     private readonly PriorityQueue<Candidate, Rank> _again = new();
     private IEnumerable<Candidate>? _running = running;
-    private readonly List<Candidate> _failing = [];
+    private readonly List<Candidate> _postponed = [];
     private Candidate? _fresh;
     private bool _isFresh;
 
@@ -59,9 +60,9 @@ internal sealed class NodeQueue(Placing placing, IEnumerator<Candidate> ranking,
             if ((placing.Packs || !placing.IsTaken(ranking.Current.Node.Id))
                 && placing.Refusal(ranking.Current) is null)
             {
-                if (!placing.Fails(ranking.Current))
+                if (!placing.Fails(ranking.Current) && placing.DrawbackOf(ranking.Current) == default)
                     return ranking.Current;
-                _failing.Add(ranking.Current);
+                _postponed.Add(ranking.Current);
             }
         return null;
     }
@@ -71,7 +72,7 @@ internal sealed class NodeQueue(Placing placing, IEnumerator<Candidate> ranking,
         if (_running is null)
             return;
         var queued = _again.UnorderedItems.Select(i => i.Element).ToHashSet();
-        foreach (var candidate in _running.Concat(_failing).Distinct())
+        foreach (var candidate in _running.Concat(_postponed).Distinct())
             if (!queued.Contains(candidate) && placing.Refusal(candidate) is null)
                 _again.Enqueue(candidate, placing.RankOf(candidate));
         _running = null;

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Placement;
@@ -12,7 +13,8 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
 {
     private readonly IReadOnlyList<Filter> _ofNode =
     [
-        .. Filter.Of(spec).Where(filter => filter != Filter.NotDrained || !more.Contains(Filter.EvenIfDrained)),
+        .. Filter.Of(spec, ServiceIds.StackOf(serviceId))
+            .Where(filter => filter != Filter.NotDrained || !more.Contains(Filter.EvenIfDrained)),
         .. scheduler.Networks.FiltersOf(serviceId, spec),
     ];
     private readonly IReadOnlyList<Filter> _ofNeighbours =
@@ -24,6 +26,9 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
     ];
 
     private readonly List<ServiceCounts> _fellows = scheduler.CountsOfFellows(serviceId, spec);
+    private readonly long _measuredBytes = scheduler.State.Services.GetValueOrDefault(serviceId).MeasuredBytes();
+    private readonly long _diskLimit = spec.WritesData() ? scheduler.DiskLimit : 0;
+    private readonly bool _choosesGpus = spec.ChosenGpus() > 0;
 
     public string ServiceId => serviceId;
 
@@ -48,7 +53,7 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
     public string? ClassKey => _ofNeighbours.Count > 0
         ? null
         : string.Join('\n', [
-            spec.Platform, $"{spec.Reservations}", spec.Container?.Gpus.Length > 0 ? Filter.Gpu : "",
+            spec.Platform, $"{spec.Reservations}", GpuFilters.KeyOf(spec, ServiceIds.StackOf(serviceId)),
             string.Join(' ', spec.ImagePlatforms), string.Join(' ', spec.PartnerPlatforms),
             .. spec.Constraints, .. Candidate.HostPortsOf(spec).Select(p => p.ToString()),
             .. scheduler.Networks.IdsOf(serviceId, spec)]);
@@ -64,8 +69,13 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         return null;
     }
 
-    public Rank RankOf(Candidate candidate) =>
-        new Rank(Fails(candidate), Packs ? 0 : WeightOn(candidate.Node.Id), candidate.Rank, Packs);
+    public Rank RankOf(Candidate candidate) => new Rank(
+        Fails(candidate), Packs ? 0 : WeightOn(candidate.Node.Id), candidate.Rank, Packs, DrawbackOf(candidate));
+
+    public Drawback DrawbackOf(Candidate candidate) => new Drawback(
+        _choosesGpus ? candidate.Gpus.CountShared(spec) : 0,
+        _measuredBytes > 0 ? Math.Max(0, _measuredBytes - candidate.SpareBytes) : 0,
+        candidate.Node.Room?.FreeDiskBytes is > 0 and var free && free < _diskLimit);
 
     /// <summary>Returns whether the node runs the service, or another member of its replicated system.</summary>
     public bool IsTaken(string nodeId) => Counts.Staying(nodeId) > 0 || CountFellows(nodeId) > 0;
@@ -77,7 +87,13 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
 
     public void PlaceOn(Candidate candidate)
     {
-        candidate.Place(spec);
+        candidate.Place(spec, _measuredBytes);
+        if (_choosesGpus && ServiceIds.StackOf(serviceId) is var stack
+            && candidate.Gpus.Choose(spec, stack) is { } gpus)
+        {
+            candidate.Hold(new Replica { Stack = stack, Spec = spec, Gpus = { gpus } });
+            scheduler.ChosenGpus?.Add(serviceId, candidate.Node.Id, gpus);
+        }
         scheduler.Networks.Place(serviceId, spec, candidate);
         Counts.Add(candidate.Node.Id);
         scheduler.Moved(candidate);

@@ -10,14 +10,22 @@ namespace Orchestrator.Model.Placement;
 /// <param name="Node">Free resources and number of replicas. The emptiest node comes first, or with binpack the
 /// fullest.</param>
 /// <param name="Packs">True if the service uses binpack.</param>
-internal readonly record struct Rank(bool Fails, int OfService, NodeRank Node, bool Packs) : IComparable<Rank>
+/// <param name="Drawback">Only a shared GPU counts more than the spreading, because a size is a guess.</param>
+internal readonly record struct Rank(bool Fails, int OfService, NodeRank Node, bool Packs, Drawback Drawback)
+    : IComparable<Rank>
 {
     public int CompareTo(Rank other)
     {
         if (Fails != other.Fails)
             return Fails.CompareTo(other.Fails);
+        if (Drawback.SharedGpus != other.Drawback.SharedGpus)
+            return Drawback.SharedGpus.CompareTo(other.Drawback.SharedGpus);
         if (OfService != other.OfService)
             return OfService.CompareTo(other.OfService);
+        if (Drawback.MissingBytes != other.Drawback.MissingBytes)
+            return Drawback.MissingBytes.CompareTo(other.Drawback.MissingBytes);
+        if (Drawback.HasLittleDisk != other.Drawback.HasLittleDisk)
+            return Drawback.HasLittleDisk ? 1 : -1;
         return Packs ? other.Node.CompareTo(Node) : Node.CompareTo(other.Node);
     }
 }

@@ -16,10 +16,17 @@ internal sealed class Scheduler(ClusterState state)
     private readonly Dictionary<string, Explanation> _refusals = new(StringComparer.Ordinal);
     private readonly ImmutableSortedSet<NodeRank>.Builder _ranking = state.Ranking.ToBuilder();
     private readonly List<Candidate> _moved = [];
+    private long? _diskLimit;
 
     public ClusterState State => state;
 
     public KeptRoom? Kept { get; init; }
+
+    public GpuChoices? ChosenGpus { get; init; }
+
+    /// <inheritdoc cref="Drawback.FindDiskLimit"/>
+    public long DiskLimit =>
+        _diskLimit ??= Drawback.FindDiskLimit(state.Ranking.Select(rank => state.Nodes[rank.NodeId]));
 
     public NetworkPlaces Networks { get; } = new(state);
 

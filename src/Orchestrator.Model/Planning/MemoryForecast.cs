@@ -3,7 +3,8 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Planning;
 
 /// <summary>Finds the nodes that would lack memory. Most services reserve none, so the scheduler finds room for them
-/// anywhere. A successor is expected to use as much as its slot does now.</summary>
+/// anywhere. A successor is expected to have the size of its service, or to use as much as its slot does now.
+/// </summary>
 internal sealed class MemoryForecast(ClusterState before, ClusterState after, ForecastFacts facts)
 {
     public const string Subject = "memory";
@@ -23,14 +24,15 @@ internal sealed class MemoryForecast(ClusterState before, ClusterState after, Fo
             Machine = node.Hostname, Subject = Subject,
             Problem = $"{node.Hostname} would need {Amount.Bytes(needed)} by the measured use, and has "
                 + $"{Amount.Bytes(node.Description.MemoryBytes)}, so the kernel may kill containers",
-            Remedy = "add memory or a worker, and set deploy.resources.reservations to what the services use",
+            Remedy = "add memory or a worker",
         };
 
     private long SumOn(ClusterState state, Node node) =>
         state.ReplicasOn(node.Id).All.Values.Where(replica => replica.IsLive()).Sum(UseOf);
 
     private long UseOf(Replica replica) =>
-        before.ReplicasOf(replica.ServiceId).Slot(replica.Slot).All.Select(Measure).DefaultIfEmpty().Max();
+        replica.SizeBytes > 0 ? replica.SizeBytes
+            : before.ReplicasOf(replica.ServiceId).Slot(replica.Slot).All.Select(Measure).DefaultIfEmpty().Max();
 
     private long Measure(Replica replica) =>
         BytesOf(facts.Counters.GetValueOrDefault(replica.NodeId)?.Replicas.GetValueOrDefault(replica.Id));

@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
@@ -44,6 +45,7 @@ public static class StackValidation
         { AutoUpdate.Rehearse: true } => "rehearse in x-orc-update",
         { Container.Log.Discards: true } => "the log driver none",
         { Container.HasUmask: true } => "umask",
+        { Container: { } container } when GpuAsks.NeedsEighthLevel(container) => "this way to ask for GPUs",
         { Job.Cron.Overlap: Overlap.Queue } => "a queue of runs",
         _ => service.Networks.Any(network => network.HidesName) ? "use_service_name_alias" : null,
     };

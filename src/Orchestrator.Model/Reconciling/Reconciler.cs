@@ -67,6 +67,8 @@ public static class Reconciler
         if (round.Operations.Count == 0)
             Evacuations.Run(round);
         if (round.Operations.Count == 0)
+            Reliefs.Run(round);
+        if (round.Operations.Count == 0)
             Spreading.Run(round);
         if (state.Cluster?.Rebalance == true)
             Rebalancing.Run(round);

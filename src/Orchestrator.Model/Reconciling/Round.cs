@@ -14,6 +14,7 @@ namespace Orchestrator.Model.Reconciling;
 /// need a node are placed together at the end.</summary>
 internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 {
+    private readonly GpuChoices _gpus = new GpuChoices();
     private readonly List<Operation> _operations = [];
     private readonly Dictionary<string, Operation> _messages = new(StringComparer.Ordinal);
     private readonly List<Wanted> _wanted = [];
@@ -208,6 +209,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     /// </summary>
     public Scheduler CreateScheduler(ClusterState seen) => new Scheduler(seen.At(nowMs))
     {
+        ChosenGpus = state.FormatLevel >= FormatLevel.Eighth ? _gpus : null,
         Kept = _kept ??= new KeptRoom(
             state, _wanted.Concat(_delayed),
             state.Nodes.Values.Any(node => node.MovesVolumes)
@@ -225,7 +227,9 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
             HoldWaiting(alike.ToList());
         var scheduler = CreateScheduler(state);
         _preemption = new(state, scheduler, _leaving, _rolledBack.Keys);
-        foreach (var wanted in Neighbours.InOrder(Wanted.Alike(_wanted), w => w[0].Service, state))
+        // Large replicas come first, because small ones fit into the gaps that they leave.
+        var bySize = Wanted.Alike(_wanted).OrderByDescending(alike => alike[0].Service.MeasuredBytes());
+        foreach (var wanted in Neighbours.InOrder(bySize, w => w[0].Service, state))
             PlaceAlike(scheduler, wanted);
         // Tries again to place replicas that must run where their volumes are. Another replica that was placed after
         // them may have created such a volume on a node with free resources.
@@ -393,13 +397,20 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         if (wanted.IsNew)
             Create(wanted, nodeId, Explanation.None);
         else
-            _operations.Add(new() { AssignReplica = new() { ReplicaId = wanted.Replica.Id, NodeId = nodeId } });
+            _operations.Add(new Operation
+            {
+                AssignReplica = new AssignReplica
+                {
+                    ReplicaId = wanted.Replica.Id, NodeId = nodeId, Gpus = { _gpus.Take(wanted.Service.Id, nodeId) },
+                },
+            });
     }
 
     private void Create(Wanted wanted, string nodeId, Explanation why)
     {
         var replica = wanted.Replica.Copy();
         replica.NodeId = nodeId;
+        replica.Gpus.Add(_gpus.Take(wanted.Service.Id, nodeId));
         (replica.Message, replica.Reason) = (why.Message, why.Reason);
         // Leave the spec out of the operation if the service has the same one. The servers then copy it from the
         // service, and the operation stays small.

@@ -18,7 +18,7 @@ internal static class Spreading
         var steadyMs = state.Cluster is { RebalanceAfterMs: > 0 and < SteadyMs } set ? set.RebalanceAfterMs : SteadyMs;
         var returned = state.Unsteady.Select(id => state.Nodes[id])
             .Where(node => node.Answers() && !node.IsShuttingDown() && node.Condition?.Empties != true)
-            .Where(node => round.IsPast(node.Absence.BackMs + steadyMs)).ToList();
+            .Where(node => node.Absence is not null && round.IsPast(node.Absence.BackMs + steadyMs)).ToList();
         if (returned.Count == 0 || state.Unsettled.Any(id => IsMoving(state, id)))
             return;
         foreach (var node in returned)
@@ -81,6 +81,6 @@ internal static class Spreading
     private static bool WasPlacedDuring(Absence absence, Replica replica) =>
         replica.IsPlaced() && replica.CreatedMs >= absence.AwayMs && replica.CreatedMs <= absence.BackMs;
 
-    private static bool IsMoving(ClusterState state, string serviceId) =>
+    public static bool IsMoving(ClusterState state, string serviceId) =>
         state.ReplicasOf(serviceId).All.Any(replica => replica.IsLive() && replica.Rebalancing);
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -35,6 +36,7 @@ internal static class ReplicaChanges
             replica.Preparation = Preparations.At(draft, preparation);
         (replica.RunningMs, replica.NotReadyMs, replica.Rebalancing) = (0, 0, false);
         replica.SlotHostname = replica.IsPlaced() ? HostnameChanges.NameFor(draft, replica) : "";
+        replica.SizeBytes = replica.IsPlaced() ? service.MeasuredBytes() : 0;
         draft.Put(replica);
         if (replica.IsPlaced())
             NotePlace(draft, replica);
@@ -54,6 +56,8 @@ internal static class ReplicaChanges
         var next = replica.Copy();
         next.NodeId = node.Id;
         next.SlotHostname = HostnameChanges.NameFor(draft, next);
+        next.SizeBytes = draft.Service(replica.ServiceId).MeasuredBytes();
+        next.Gpus.Add(assign.Gpus);
         (next.Message, next.Reason) = ("", ReplicaReason.None);
         next.Observed = new Observed { State = ReplicaState.Assigned };
         draft.Put(next);

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Google.Protobuf.Collections;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.State;
 
@@ -8,7 +9,7 @@ namespace Orchestrator.Model.Reporting;
 public static class RegisterCheck
 {
     private const int HostnameMost = 253, TextMost = 200, LabelsMost = 100, LabelMost = 1000, AddressesMost = 100, ResourcesMost = 100;
-    private const int KeyBytes = 32;
+    private const int KeyBytes = 32, MaxDevices = 256;
 
     /// <summary>
     /// Only administrators can set labels with this prefix, and a joining machine cannot. So a service with a
@@ -60,12 +61,23 @@ public static class RegisterCheck
         Put(next.GenericResources, remarks.First(ResourcesMost, next.GenericResources, "resources").Where(r => r.Key.Length is > 0 and <= TextMost)
             .ToDictionary(r => r.Key, r => remarks.Within(0, MachineLimits.Countable, r.Value, $"resource {r.Key}")));
         next.StandbyObstacle = remarks.Within(TextMost, next.StandbyObstacle, "standby_obstacle");
+        next.GpuObstacle = remarks.Within(TextMost, next.GpuObstacle, "gpu_obstacle");
+        CheckDevices(next.Gpus, remarks);
+        CheckDevices(next.DeviceNames, remarks);
         CheckTrials(next, remarks);
         CheckOwnership(state, register, next, remarks);
         return next;
 
         long Cpus(long value) => remarks.Within(0, MachineLimits.NanoCpus, value, "nano_cpus");
         long Bytes(long value) => remarks.Within(0, MachineLimits.Bytes, value, "memory_bytes");
+    }
+
+    private static void CheckDevices(RepeatedField<string> names, Remarks remarks)
+    {
+        var kept = remarks.First(MaxDevices, names, "devices").Select(name => remarks.Within(TextMost, name, "device"))
+            .ToList();
+        names.Clear();
+        names.Add(kept);
     }
 
     private static void CheckTrials(NodeDescription next, Remarks remarks)

@@ -37,6 +37,8 @@ internal static class ServiceFields
             ["ports"] = string.Join(", ", spec.Ports.Select(Port)),
             ["network_mode"] = spec.NetworkMode,
             ["gpus"] = spec.Container?.Gpus ?? "",
+            ["gpus.driver"] = spec.Container?.GpuDriver ?? "",
+            ["gpus.capabilities"] = string.Join(", ", spec.Container?.GpuCapabilities ?? []),
             ["networks"] = string.Join(", ", spec.Networks.Select(Network)),
             ["depends_on"] = string.Join(", ", spec.DependsOn.Select(Dependency)),
             ["x-orc-drain"] = ComposeValues.Marked(ComposeValues.Time(spec.DrainMs), spec.IsDefault(DefaultKeys.Drain)),

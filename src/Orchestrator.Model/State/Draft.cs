@@ -225,7 +225,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     {
         _nodes[node.Id] = node;
         _unsteady = node.IsSilent() || node.Absence is not null || node.Condition?.Empties == true
-            ? _unsteady.Add(node.Id) : _unsteady.Remove(node.Id);
+            || node.Room?.LacksMemory == true ? _unsteady.Add(node.Id) : _unsteady.Remove(node.Id);
         _laws.Put(node);
         _nodesToRank.Add(node.Id);
     }
@@ -377,7 +377,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     private void Put(string nodeId, NodeReplicas held)
     {
-        if (ReplicasOn(nodeId).Live != held.Live)
+        if (ReplicasOn(nodeId) is var before && (before.Live, before.SizeBytes) != (held.Live, held.SizeBytes))
             _nodesToRank.Add(nodeId);
         _byNode.Set(nodeId, held.IsEmpty ? null : held);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.State;
 
@@ -21,6 +22,9 @@ public sealed class NodeReplicas
 
     public long ReservedMemoryBytes { get; private init; }
 
+    /// <summary>The sum of the <see cref="Sizes"/> of the live replicas.</summary>
+    public long SizeBytes { get; private init; }
+
     internal NodeReplicas Put(Replica replica)
     {
         var all = All.SetItem(replica.Id, replica);
@@ -40,6 +44,7 @@ public sealed class NodeReplicas
         Live = Live,
         ReservedNanoCpus = ReservedNanoCpus,
         ReservedMemoryBytes = ReservedMemoryBytes,
+        SizeBytes = SizeBytes,
     };
 
     private NodeReplicas With(ImmutableSortedDictionary<string, Replica> all, Replica replica, int times)
@@ -52,6 +57,7 @@ public sealed class NodeReplicas
             Live = Live + counted,
             ReservedNanoCpus = ReservedNanoCpus + counted * (replica.Spec.Reservations?.NanoCpus ?? 0),
             ReservedMemoryBytes = ReservedMemoryBytes + counted * (replica.Spec.Reservations?.MemoryBytes ?? 0),
+            SizeBytes = SizeBytes + (counted * Sizes.Of(replica.Spec, replica.SizeBytes)),
         };
     }
 }

@@ -12,7 +12,8 @@ public sealed class PublishedFormsTests
     [InlineData("environment: ['NVIDIA_VISIBLE_DEVICES=0,2']", "0,2")]
     [InlineData("environment: [NVIDIA_VISIBLE_DEVICES=none]", "")]
     [InlineData("gpus: [{device_ids: ['1']}]", "1")]
-    [InlineData("environment: [NVIDIA_VISIBLE_DEVICES=GPU-fef8089b]", null)]
+    [InlineData("environment: [NVIDIA_VISIBLE_DEVICES=GPU-fef8089b]", "GPU-fef8089b")]
+    [InlineData("environment: ['NVIDIA_VISIBLE_DEVICES=the first']", null)]
     public void The_runtime_nvidia_gives_the_GPUs_that_the_service_names(string more, string? gpus) =>
         Assert.Equal(gpus, Load($"runtime: nvidia\n    {more}").Spec?.Services[0].Container.Gpus);
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Compose;
 /// <summary>A key is ignored only if no service could tell the difference.</summary>
 public sealed class WrittenKeyTests
 {
-    private const string Gpu = "deploy: {resources: {reservations: {devices: [{capabilities: [gpu], count: 1}]}}}";
+    private const string Tpu = "deploy: {resources: {reservations: {devices: [{capabilities: [tpu], count: 1}]}}}";
     private const string Gateway = "{ipam: {config: [{subnet: 172.30.0.0/24, gateway: 172.30.0.1}]}}";
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class WrittenKeyTests
     [InlineData("build: {ulimits: {nofile: 9}}", "build.ulimits")]
     [InlineData("network_mode: host, ports: ['8080:80']", "network_mode")]
     [InlineData("network_mode: host, ports: ['127.0.0.1:80:80']", "network_mode")]
-    [InlineData(Gpu, "deploy.resources.reservations.devices[0]")]
+    [InlineData(Tpu, "deploy.resources.reservations.devices[0]")]
     public void A_key_of_a_service_that_cannot_work_is_refused(string keys, string field) =>
         Assert.Equal($"services.app.{field}", Assert.Single(Load(keys).Errors).Field);
 
@@ -40,7 +40,7 @@ public sealed class WrittenKeyTests
     [InlineData("volumes: ['/a:/a:ro,z,nocopy']"), InlineData("command: sh -c 'migrate && serve'")]
     [InlineData("command: serve --db=pg://db/shop?a=1&b=2")]
     [InlineData("oom_kill_disable: false, cpu_rt_runtime: 0, external_links: [mysql]")]
-    [InlineData("network_mode: host, ports: ['80:80']"), InlineData($"{Gpu}, devices: [/dev/nvidia0]")]
+    [InlineData("network_mode: host, ports: ['80:80']"), InlineData($"{Tpu}, devices: [/dev/nvidia0]")]
     [InlineData("environment: {PEER: 172.30.0.12}", Gateway)]
     [InlineData("init: true", "{name: n, external: true, driver: bridge, internal: false}")]
     [InlineData("init: true", "{driver_opts: {com.docker.network.bridge.enable_icc: 'true'}}")]

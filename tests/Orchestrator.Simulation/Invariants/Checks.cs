@@ -54,6 +54,8 @@ internal sealed class Checks(SimulatedCluster cluster)
         new FitNodes(cluster),
         new LonePrograms(cluster),
         new HarmlessMoves(cluster),
+        new OwnGpus(cluster),
+        new FiniteReliefs(cluster),
         new Parallelism(cluster),
         new Canaries(cluster),
         new UnreachedSlots(cluster),

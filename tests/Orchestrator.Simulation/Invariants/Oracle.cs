@@ -18,12 +18,14 @@ internal static class Oracle
 
     /// <summary>Returns whether the node can take one more replica of this spec.</summary>
     /// <param name="waiting">Replicas without a node, whose reservations count as taken.</param>
-    public static bool Fits(ClusterState state, ServiceSpec spec, Node node, IEnumerable<Replica>? waiting = null)
+    public static bool Fits(
+        ClusterState state, string stack, ServiceSpec spec, Node node, IEnumerable<Replica>? waiting = null)
     {
         var live = state.ReplicasOn(node.Id).All.Values.Where(r => r.IsLive()).ToList();
         var taken = live.Concat(waiting ?? []).Select(r => r.Spec.Reservations ?? new Resources()).ToList();
         var asked = spec.Reservations ?? new();
         return node.Status == NodeStatus.NodeReady && !node.IsDraining() && Allows(spec, node)
+            && OwnGpus.Fit(live, spec, stack, node)
             && (asked.NanoCpus == 0 || taken.Sum(r => r.NanoCpus) + asked.NanoCpus <= node.Description.NanoCpus)
             && (asked.MemoryBytes == 0 || taken.Sum(r => r.MemoryBytes) + asked.MemoryBytes
                 <= node.Description.MemoryBytes)
@@ -76,7 +78,8 @@ internal static class Oracle
             copy.Users.Any(user => (user.ServiceId, user.Slot) == (service.Id, slot)))).ToList();
         var isAlone = service.Spec.Replicas == 1 && !state.Services.Values
             .Any(other => other.Id != service.Id && other.Spec.Container.Mounts.Count > 0);
-        return !isAlone ? null : state.Nodes.Values.FirstOrDefault(node => Fits(state, service.Spec, node)
+        return !isAlone ? null : state.Nodes.Values.FirstOrDefault(node =>
+            Fits(state, service.Stack, service.Spec, node)
             && volumes.TrueForAll(volume => volume.Copies.All(copy => copy.NodeId != node.Id)));
     }
 

@@ -134,7 +134,8 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         if (reason == ReplicaReason.NoNode)
             return state.Nodes.Values
                 .FirstOrDefault(n => MayHave(service, newest.Slot, n)
-                    && Oracle.Fits(state, Asked(service, newest), n, Oracle.FindKeptRoom(state, service, n))
+                    && Oracle.Fits(
+                        state, service.Stack, Asked(service, newest), n, Oracle.FindKeptRoom(state, service, n))
                     && Oracle.HasData(state, service, newest.Spec, newest.Slot, n))
                 is { } node ? $"says '{message}', but {node.Id} has room" : "";
         if (reason is ReplicaReason.Dependency or ReplicaReason.RoomIsMade)

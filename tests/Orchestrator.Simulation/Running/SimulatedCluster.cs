@@ -97,6 +97,8 @@ internal sealed class SimulatedCluster
     /// <summary>Whether nothing fails in this run but the servers, all at once.</summary>
     public bool LosesOnlyServers { get; }
 
+    public bool HasSizes => Seed is >= SizeStory.FirstSeed and < LossStory.FirstSeed;
+
     public SimulatedMachine? Machine(string nodeId) => _machines.Find(m => m.Name == nodeId);
 
     public IEnumerable<SimulatedAgent> Agents => _machines.Select(m => m.Agent).OfType<SimulatedAgent>();
@@ -113,6 +115,8 @@ internal sealed class SimulatedCluster
         Dice.Chance(5);
         if (Nodes is not null)
             description.MemoryBytes = NodeStory.MemoryBytes;
+        if (HasSizes)
+            SizeStory.Describe(description, Dice);
         if (ChangesStacks)
             ChangeStory.Describe(description, Dice);
         var machine = new SimulatedMachine(this, $"n{_machines.Count + 1}", description) { Labels = { ["zone"] = Dice.Of(SpecChoice.Zones) } };

@@ -86,6 +86,8 @@ internal static class SimulationRun
             StandbyStory.Begin(cluster, trouble *= 2);
         else if (cluster.Sleeps)
             SleepStory.Begin(cluster, trouble *= 2);
+        else if (cluster.HasSizes)
+            SizeStory.Begin(cluster, trouble *= 4);
         else if (cluster.Seed >= MoveStory.FirstSeed)
             MoveStory.Begin(cluster, trouble);
         cluster.Nodes?.Begin(trouble *= cluster.Nodes.IsGentle ? 6 : 3);
@@ -98,7 +100,7 @@ internal static class SimulationRun
             || cluster.Nodes is { IsGentle: true })
             return trouble;
         // A service sleeps only in a quiet moment.
-        var slower = cluster.Sleeps ? 2 : cluster.Nodes is null ? 1 : 3;
+        var slower = cluster.Sleeps ? 2 : cluster.Nodes is null && !cluster.HasSizes ? 1 : 3;
         cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000) * slower));
         cluster.Time.After(2000, () => cluster.Pushes.Push(trouble, cluster.Dice.Of(2000, 8000)));
         cluster.Time.After(3000, () => cluster.Trouble(trouble, cluster.Dice.Of(800, 2500, 6000) * slower));

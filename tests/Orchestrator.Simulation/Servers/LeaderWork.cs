@@ -66,6 +66,8 @@ internal sealed class LeaderWork
             AfterReturns(new SimulatedStandbyLoop(_cluster, _server, this).Look);
         if (_cluster.Sleeps)
             AfterReturns(new SimulatedSleepLoop(_cluster, _server, this).Look);
+        if (_cluster.HasSizes)
+            AfterReturns(new SimulatedSizeLoop(_server, this).Look);
         LookForLife();
         ReleaseLater();
     }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Migrating.Comparing;
 
@@ -80,10 +81,10 @@ internal static class PlannedInspection
 
     private static JsonArray? WriteGpus(ServiceSpec service) => service.Container.Gpus switch
     {
-        "all" => new JsonArray(Json.One("Count", -1)),
-        "" => service.Reservations?.Generic.GetValueOrDefault("gpu") is > 0 and var count
-            ? new JsonArray(Json.One("Count", count)) : null,
-        var numbers => new JsonArray(Json.One("DeviceIDs", Json.List(numbers.Split(',')))),
+        GpuAsks.All => new JsonArray(Json.One("Count", -1)),
+        _ when service.ChosenGpus() > 0 => new JsonArray(Json.One("Count", service.ChosenGpus())),
+        "" => null,
+        _ => new JsonArray(Json.One("DeviceIDs", Json.List(service.Container.GpuEntries()))),
     };
 
     private static JsonObject WriteRestart(RestartPolicy policy) => new JsonObject

@@ -27,7 +27,7 @@ const columns: Column<Message<"NodeVerdict">>[] = [
         <Badge tone={node.current ? "good" : node.refusal ? "warn" : "idle"}>
           {node.current ? "Placed here" : node.refusal ? "Refused" : "Possible"}
         </Badge>{" "}
-        <Prose text={node.refusal || node.startFailure} />
+        <Prose text={node.refusal || node.startFailure || node.drawback} />
         <small class="detail">
           <Prose text={node.remedy && `Remedy: ${node.remedy}`} />
         </small>
@@ -68,8 +68,11 @@ export function ReplicaPage({ id }: { id: string }) {
     <Page title={nameOf(replica)} about={about}>
       <Card title="Placement" actions={<Command words={["why", nameOf(replica)]} />}>
         <Loaded result={why}>
-          {({ nodes }) => (
-            <Table rows={nodes} columns={columns} keyOf={(node) => node.nodeId} empty="The cluster has no workers." />
+          {({ nodes, size }) => (
+            <>
+              <p>In the ranking, {size}.</p>
+              <Table rows={nodes} columns={columns} keyOf={(node) => node.nodeId} empty="The cluster has no workers." />
+            </>
           )}
         </Loaded>
       </Card>

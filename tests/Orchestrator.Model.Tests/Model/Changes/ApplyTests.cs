@@ -113,7 +113,9 @@ public sealed class ApplyTests
     {
         var replica = new Replica { Observed = new() { State = ReplicaState.Running }, Spec = Specs.Service("web"), Preparation = new() { NodeId = "a" } };
         replica.LostAs = new();
-        foreach (var field in Replica.Descriptor.Fields.InDeclarationOrder().Where(f => f.FieldType != FieldType.Message))
+        replica.Gpus.Add(7);
+        foreach (var field in Replica.Descriptor.Fields.InDeclarationOrder()
+            .Where(f => f.FieldType != FieldType.Message && !f.IsRepeated))
             field.Accessor.SetValue(replica, field.FieldType switch
             {
                 FieldType.String => "text",

@@ -42,7 +42,7 @@ public sealed class PlacementReviewTests
         cluster.Settle();
         var second = cluster.State.ReplicasOf("shop/web").Slot(2).Newest!;
         Assert.Equal(
-            ["b here 0 of web, 2000 free, 0 live; x 1", "a 1 of web, 1500 free, 1 live; x 1",
+            ["b here 0 of web, 2000 free, 0 live; x 1", "a 1 of web, 1484 free, 1 live; x 1",
                 "c lacks 2 cpus to reserve", "d drained"],
             PlacementReview.Of(cluster.State, second).Select(Shown));
     }

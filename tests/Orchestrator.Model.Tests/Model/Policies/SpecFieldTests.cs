@@ -21,6 +21,7 @@ public sealed class SpecFieldTests
         ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty
         ContainerSpec: shm_size_bytes extra_hosts dns_search dns_options stdin_open domainname log annotations probes
         ContainerSpec: secrets unnamed_volumes volumes_from post_start pre_stop secret_environment umask
+        ContainerSpec: gpu_driver gpu_capabilities
         Hook: command user working_dir environment
         Resources: nano_cpus memory_bytes pids memory_swap_bytes memory_reservation_bytes cpuset_cpus cpuset_mems
         MountSpec: target tmpfs_size_bytes tmpfs_mode create_host_path ephemeral no_copy shared tmpfs_options files

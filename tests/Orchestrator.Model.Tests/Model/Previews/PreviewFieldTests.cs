@@ -39,6 +39,7 @@ public sealed class PreviewFieldTests
         limited ContainerSpec: image image_digest cap_add sysctls security_options oom_score_adj pid_mode ipc_mode
         limited ContainerSpec: cgroup_mode uts_mode
         refused ContainerSpec: privileged devices device_rules gpus
+        kept ContainerSpec: gpu_driver gpu_capabilities
         rewritten Hook: command environment
         searched Hook: working_dir
         kept Hook: user

@@ -39,6 +39,7 @@ public sealed class ReportedFieldTests
         NamelessContainer.server Network.id Network.ipv6_subnet Network.labels Network.name Network.stack Network.subnet
         NodeCondition.message MachineReport.unreached_nodes
         NodeDescription.address NodeDescription.architecture NodeDescription.data_address
+        NodeDescription.device_names NodeDescription.gpu_obstacle NodeDescription.gpus
         NodeDescription.generic_resources NodeDescription.kernel NodeDescription.os NodeDescription.own_addresses
         NodeDescription.standby_obstacle NodeDescription.version NodeDescription.wireguard_key NodeImage.blobs
         NodeImage.digest NodeImage.manifest_digest NodeImage.members NodeImage.platform NodeImage.volumes

@@ -48,7 +48,7 @@ public sealed class GatedOperationTests
             Kind.SetCopies, Kind.ReportCopy, Kind.PutRegistryUser, Kind.RemoveRegistryUser, Kind.ChangeAccess,
             Kind.ReportBackup, Kind.ReportVolumeBackup, Kind.SetSurroundings, Kind.AppendAudit, Kind.SetWeb,
             Kind.SwitchDataKey, Kind.ResealSecrets, Kind.ChangeAlerts, Kind.ChangeSource, Kind.NoteQuestions,
-            Kind.SetCondition, Kind.NoteProof, Kind.NoteSave,
+            Kind.SetCondition, Kind.NoteProof, Kind.NoteSave, Kind.NoteSizes,
         ],
     };
 

@@ -83,7 +83,7 @@ public sealed class StackPlanTests
                 SecurityOptions = { "no-new-privileges" }, Tty = true, StdinOpen = true, Domainname = "d", OomScoreAdj = 1, PidMode = "host", IpcMode = "host",
                 PullPolicy = "never", Log = new() { MaxFiles = 2 }, Annotations = { ["K"] = "V" }, CgroupMode = "host", UtsMode = "host", DeviceRules = { "a *:* r" },
                 Secrets = { new SecretMount { Source = "s", Target = "/s" } }, UnnamedVolumes = { "/v" }, Gpus = "all",
-                VolumesFrom = { "a" },
+                VolumesFrom = { "a" }, GpuDriver = "nvidia", GpuCapabilities = { "video" },
             },
             Ports = { new PortSpec { Target = 1 } },
             Networks = { new NetworkAttachment { Network = "n" } },

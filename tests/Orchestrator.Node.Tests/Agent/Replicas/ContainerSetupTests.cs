@@ -30,6 +30,7 @@ public sealed class ContainerSetupTests
     [
         "image", "image_digest", "healthcheck", "probes", "stop_grace_period_ms", "pull_policy", "dns", "entrypoint_set", "command_set",
         "secrets", "secret_environment", "gpus", "volumes_from", "post_start", "pre_stop",
+        "gpu_driver", "gpu_capabilities",
     ];
 
     private static readonly Dictionary<string, object> s_values = new()
