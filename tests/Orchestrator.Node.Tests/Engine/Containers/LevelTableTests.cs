@@ -20,6 +20,8 @@ public sealed class LevelTableTests
         ["device_rules"] = "device_cgroup_rules",
         ["probes"] = "healthcheck",
         ["secret_environment"] = "environment",
+        ["gpu_driver"] = "gpus",
+        ["gpu_capabilities"] = "gpus",
     };
 
     [Fact]
