@@ -127,7 +127,7 @@ internal static class Oracle
 
     private static bool IsRunning(ClusterState state, Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && replica.Observed.State == ReplicaState.Running
-        && state.Services[replica.ServiceId] is { Removing: false, Run: null } service
+        && state.Services[replica.ServiceId] is { Run: null } service and not { Removing: true, Handover: null }
             && service.Rollout?.WithoutTraffic.Contains(replica.SpecRevision) != true
         && state.Nodes.TryGetValue(replica.NodeId, out var node) && node.Status != NodeStatus.NodeDown;
 }

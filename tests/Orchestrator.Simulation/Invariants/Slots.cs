@@ -51,6 +51,10 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
     private static bool Waits(ClusterState state, List<Replica> up) =>
         up is [{ OneAttempt: true } only] && state.Nodes.GetValueOrDefault(only.NodeId)?.Status == NodeStatus.NodeDown;
 
+    // A service that an apply removes serves on until the others are updated. It gets no new replica in that time.
+    private static bool IsHandingOver(Service service, List<Replica> up) =>
+        service.Handover is { } handover && up.TrueForAll(replica => replica.CreatedRevision < handover.Revision);
+
     private void Check(ClusterState state)
     {
         foreach (var service in state.Services.Values)
@@ -59,7 +63,7 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
             foreach (var (number, slot) in state.ReplicasOf(service.Id).Slots)
             {
                 var up = slot.All.Where(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning).ToList();
-                if (up.Count > 0 && (service.Removing
+                if (up.Count > 0 && !IsHandingOver(service, up) && (service.Removing
                     || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up)
                         && !(service.Spec.Mode == ServiceMode.Global && Oracle.IsBlocked(state, service)))))
                     throw Violation($"{service.Id}.{number} is wanted, asked are {asked.Count}{(service.Removing ? ", it is being removed" : "")}");
