@@ -77,6 +77,9 @@ internal sealed record Explanation
     public static Explanation DataMoves(string volumes, Node from) =>
         new Explanation(ReplicaReason.DataMoves, $"waits for the move of {volumes} from {from.Hostname}");
 
+    public static Explanation DataIsHeld(string volume, string hold) =>
+        new Explanation(ReplicaReason.DataMoves, $"waits, because volume {volume} {hold}");
+
     public static Explanation DataStays(string reason) => new Explanation(ReplicaReason.DataStays, reason);
 
     public static Explanation WaitsToMove(Service service, int atOnce) =>

@@ -68,5 +68,6 @@ public static class ReplicaStates
         OneAttempt = replica.OneAttempt,
         SizeBytes = replica.SizeBytes,
         Gpus = { replica.Gpus },
+        SharedVolumes = { replica.SharedVolumes },
     };
 }

@@ -95,7 +95,7 @@ internal sealed class RunOptions
         return new MountSpec(mount)
         {
             VolumeId = declared.Id, Ephemeral = declared.Ephemeral, Standby = declared.Standby,
-            NoBackup = declared.NoBackup, DriverOptions = { declared.DriverOptions },
+            NoBackup = declared.NoBackup, SharedVolume = declared.Shared, DriverOptions = { declared.DriverOptions },
         };
     }
 }

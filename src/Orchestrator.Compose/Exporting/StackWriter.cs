@@ -86,6 +86,7 @@ internal static class StackWriter
         { "labels", Map(volume.Labels) },
         { "x-orc-backup", volume.NoBackup ? False : null },
         { "x-orc-ephemeral", volume.Ephemeral },
+        { "x-orc-shared", volume.Shared },
         { "x-orc-standby", volume.Standby is { } standby ? Standby(standby) : null },
     }.Node;
 

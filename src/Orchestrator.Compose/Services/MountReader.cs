@@ -11,7 +11,7 @@ internal static class MountReader
 {
     private const string Short = "[SOURCE:]TARGET[:ro|:rw], where SOURCE is a volume or a path that begins with / or ., and TARGET is absolute";
 
-    private const string SharedUse = "it is for the path of a bind mount, or for a volume on a block device";
+    private const string SharedUse = "it is for a named volume, or for the path of a bind mount";
 
     private static readonly string[] s_propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"];
 
@@ -164,7 +164,9 @@ internal static class MountReader
             Resolve(item, mount, service.Stack);
         service.Stack.AtLast(() =>
         {
-            if (StandbyRules.Error(service.Stack.Spec.Name, service.Spec, mount) is { } error)
+            var stack = service.Stack.Spec.Name;
+            if ((SharedVolumeRules.Error(stack, service.Spec, mount) ?? StandbyRules.Error(stack, service.Spec, mount))
+                is { } error)
                 item.Refuse(error);
         });
         service.Container.Mounts.Add(mount);
@@ -182,8 +184,13 @@ internal static class MountReader
         item.Spend(volume.DriverOptions.Sum(option => option.Value.Length));
         mount.DriverOptions.Add(volume.DriverOptions);
         mount.VolumeId = volume.Id;
+        mount.SharedVolume = volume is { Shared: true, DriverOptions.Count: 0 };
+        mount.Shared &= !mount.SharedVolume;
         if (mount.Shared && mount.KindOf() != MountKind.RemoteVolume)
-            item.Refuse($"x-orc-shared cannot be used with the volume {mount.Source}; {SharedUse}");
+            item.Refuse(volume.DriverOptions.Count > 0
+                ? $"x-orc-shared cannot be used with the volume {mount.Source}; with driver_opts, it is for a block "
+                    + "device"
+                : $"x-orc-shared belongs to the volume; move it to `volumes: {mount.Source}:` at the top level");
         if (volume.ExternalName.Length > 0)
             (mount.Source, mount.External) = (volume.ExternalName, true);
     });

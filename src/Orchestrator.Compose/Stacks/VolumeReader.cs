@@ -17,6 +17,7 @@ internal static class VolumeReader
         { "labels", (f, v) => KeyValues.ReadLabels(f, v.Labels) },
         { "x-orc-backup", (f, v) => v.NoBackup = f.Flag() == false },
         { "x-orc-ephemeral", (f, v) => v.Ephemeral = f.Flag() ?? false },
+        { "x-orc-shared", (f, v) => v.Shared = f.Flag() ?? false },
         { "x-orc-standby", StandbyReader.Read },
     };
 
@@ -26,6 +27,10 @@ internal static class VolumeReader
     {
         var volume = new VolumeSpec { Name = field.Key };
         s_keys.Read(field, volume);
+        if (volume is { Shared: true, DriverOptions.Count: > 0 })
+            field.Entries().First(e => e.Key == "x-orc-shared").RefuseKey(
+                "cannot be used with driver_opts; all nodes reach a file server without it, and for a block device "
+                + "that they share, write it into the service's mount");
         if (volume.ExternalName.Length > 0)
             FinishExternal(field, volume);
         // `docker compose config` also writes the name of a volume that has the default name, STACK_VOLUME. Ignore this

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
@@ -65,6 +66,9 @@ public sealed class ClusterView
     public IReadOnlyList<Peer> Peers { get; }
     public IReadOnlyList<string> ServerPorts { get; }
     public IReadOnlyDictionary<string, ServiceEndpoint> Endpoints { get; }
+
+    /// <summary>The shared volumes that each node must serve.</summary>
+    public ILookup<string, ServedVolume> Served => field ??= SharedVolumeOrders.Of(State);
 
     /// <summary>Ids of the services that are being removed.</summary>
     public IReadOnlyList<string> Removed { get; }

@@ -3,6 +3,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
 using Orchestrator.Model.Volumes;
@@ -31,6 +32,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private IReadOnlyList<string>? _serverPorts;
     private ImmutableSortedDictionary<string, Replica>? _preparing;
     private NodeManifests? _manifests;
+    private List<ServedVolume> _served = [];
     private Dictionary<string, ulong> _manifestRevisions = [];
 
     public Assignments Whole(ClusterView view)
@@ -39,7 +41,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         _endpoints = new NodeEndpoints(nodeId);
         _unclaimed.Clear();
         (_seen, _networks, _peers, _serverPorts, _preparing, _revision) = (null, null, null, null, null, 0);
-        (_manifests, _allInTunnel) = (null, false);
+        (_manifests, _allInTunnel, _served) = (null, false, []);
         var whole = Collect(view);
         whole.Whole = true;
         return whole;
@@ -56,7 +58,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         var difference = Collect(view);
         return difference.Put.Count + difference.Remove.Count + difference.PutEndpoints.Count + difference.RemoveEndpoints.Count + difference.ChangeBackends.Count > 0
             || difference.NetworksSet || difference.PeersSet || difference.ServerPortsSet || difference.PullsSet
-            || difference.KeptManifestsSet || difference.HasWireguard
+            || difference.KeptManifestsSet || difference.HasWireguard || difference.ServedSet
             || difference.PutNetworks.Count + difference.RemoveNetworks.Count + difference.PutPeers.Count
                 + difference.RemovePeers.Count > 0
             ? difference : null;
@@ -73,6 +75,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         CollectReplicas(difference, view);
         CollectUnclaimed(difference, view.State);
         CollectPulls(difference, view.State);
+        CollectServed(difference, view.Served[nodeId]);
         CollectManifests(difference, view.State.Registry);
         CollectNetworks(difference, view.Networks);
         CollectPeers(difference, view.Peers);
@@ -135,6 +138,14 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
             return;
         difference.PullsSet = true;
         difference.Pulls.AddRange(pulls);
+    }
+
+    private void CollectServed(Assignments difference, IEnumerable<ServedVolume> served)
+    {
+        if (served.SequenceEqual(_served))
+            return;
+        difference.ServedSet = true;
+        difference.Served.AddRange(_served = [.. served]);
     }
 
     private void CollectManifests(Assignments difference, RegistryRecords registry)
@@ -212,6 +223,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
 
     private DesiredState DesiredOf(Replica replica)
     {
+        if (HasOutdatedMount(replica))
+            return DesiredState.DesiredShutdown;
         // The order to stop could still reach a node that was only paused, and the replica could then not return.
         if (replica.LostAs is not null && RunsHere(replica.Id))
             return DesiredState.DesiredRunning;
@@ -230,7 +243,10 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         _replicas.TryGetValue(id, out var told) ? told.Desired == DesiredState.DesiredRunning : _running.Contains(id);
 
     private static bool IsGivenUp(Replica replica) =>
-        replica.State() == ReplicaState.Orphaned && replica.Spec.IsFenced();
+        (replica.State() == ReplicaState.Orphaned && replica.Spec.IsFenced()) || HasOutdatedMount(replica);
+
+    private static bool HasOutdatedMount(Replica replica) =>
+        replica.SharedVolumes.Count > 0 && replica.SharedVolumes.Any(client => client.IsOutdated);
 
     private static bool IsRemoved(ClusterState state, Replica replica) =>
         state.Services.GetValueOrDefault(replica.ServiceId) is not { Removing: false };
@@ -254,6 +270,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         Spec = SpecTemplates.Fill(StableIdentity.SpecOf(SpecOf(state, replica), replica.Slot), ValuesOf(state, replica))
             .WithHostname(replica.SlotHostname),
         Gpus = { replica.Gpus },
+        SharedVolumes = { SharedVolumeOrders.MountsOf(state, replica) },
         ServiceRemoved = IsRemoved(state, replica),
         GivenUp = IsGivenUp(replica),
         ImageIsMade = MadeImages.Has(state, replica.Spec.Container?.ImageDigest ?? ""),

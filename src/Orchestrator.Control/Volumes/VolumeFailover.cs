@@ -53,6 +53,10 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
                     ? $"{silent} may extend its lease; if {group.OwnerName} is off, run `orc node rm --force "
                         + $"{group.OwnerName}` first"
                     : $"try again in {Amount.Time(LeaseLeftMs(group, facts))}, after its lease"));
+        if (LeaseRecalls.MayServe(group, facts))
+            throw Refusals.Precondition(
+                $"volume {name}: {group.OwnerName} may still serve it; try again after its lease, or switch that node "
+                + $"off and run `orc node rm --force {group.OwnerName}`");
         if (!group.IsOwnerReady && LeaseRecalls.MayKeepUnclaimed(group))
             throw Refusals.Precondition(
                 $"volume {name}: a replica from before the restore may still write to it on {group.OwnerName}; try "

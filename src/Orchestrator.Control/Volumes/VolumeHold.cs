@@ -93,7 +93,7 @@ internal sealed class VolumeHold : IAsyncDisposable
     /// <summary>Returns the replicas that a hold of the node's files concerns.</summary>
     public static IEnumerable<Replica> UsersOf(ClusterState state, string volume, string nodeId) =>
         SharedData.IsSeenBy(state, volume, nodeId) ? SharedData.UsersOf(state, volume)
-            : VolumeNames.Users(state.ReplicasOn(nodeId), volume);
+            : VolumeNames.Users(state, nodeId, volume);
 
     /// <summary>Returns the longest time that the replicas that use the copy may need to stop.</summary>
     public static TimeSpan LongestWait(ClusterState state, string volume, string nodeId) =>

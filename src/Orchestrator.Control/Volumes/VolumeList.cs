@@ -168,7 +168,11 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         Stack = volume.Stack,
         Copy = copy,
         Hostname = VolumeLookup.NodeOf(state, copy).Hostname,
-        UsedBy = { VolumeNames.Users(state.ReplicasOn(copy.NodeId), volume.Name).Select(r => $"{r.Stack}/{r.Service}.{r.Slot}").Order(StringComparer.Ordinal) },
+        UsedBy =
+        {
+            VolumeNames.Users(state, copy.NodeId, volume.Name).Select(r => $"{r.Stack}/{r.Service}.{r.Slot}")
+                .Order(StringComparer.Ordinal),
+        },
         Services = { VolumeNeeds.Of(state, volume, copy) },
         Doubt = DataRules.WhyNotDelete(state, volume, copy.NodeId) is { Kind: not DataObstacleKind.Needed } obstacle
             ? obstacle.ToString() : "",

@@ -42,7 +42,7 @@ internal sealed class Declarations(StackSpec stack)
     {
         var (labels, driver) = (options["Labels"].Map, options["DriverConfig"]);
         var known = stack.Volumes.FirstOrDefault(volume => NameOf(stack, volume) == name.Text);
-        if (known is { Standby: not null } or { Ephemeral: true } or { NoBackup: true })
+        if (known is { Standby: not null } or { Ephemeral: true } or { NoBackup: true } or { Shared: true })
             RicherVolume = name.Text;
         var isExternal = isFromFile ? !labels.ContainsKey(SwarmNames.StackLabel) : known?.ExternalName.Length > 0;
         var key = _volumeKeys.Choose(name.Text, SwarmNames.WithoutStack(stack.Name, name.Text));

@@ -81,6 +81,7 @@ public static class ChangeApplication
             IdentityChanges.Name(draft, volume);
         FollowingSchedules.Follow(draft);
         Adoption.FollowVolumes(draft);
+        SharedVolumeChanges.EndOutdated(draft);
         draft.Finish();
         return null;
     }

@@ -15,7 +15,7 @@ internal sealed record Parting(string Service, WrittenData Data, MountedData? Ne
     /// </summary>
     public bool IsContinued(ClusterState state) => Data.Copy.CopiedTo == Next?.Volume
         || (FindRestored(state) is { } restored && restored.RestoredRevision >= UseRecords.LastWritten(Data.Copy)
-            && !VolumeNames.Users(state.ReplicasOn(Data.Copy.NodeId), Data.Volume.Name).Any());
+            && !VolumeNames.Users(state, Data.Copy.NodeId, Data.Volume.Name).Any());
 
     public VolumeCopy? FindRestored(ClusterState state) => state.Volumes.GetValueOrDefault(Next?.Volume ?? "")?.Copies
         .Where(copy => copy is { Arrival.Length: > 0, Users.Count: 0, LeftBehind: false })

@@ -40,7 +40,9 @@ internal sealed class ReplicaChecks(StackChange stack, ClusterState after)
             FindingKind.SplitData, service.After.Name, volume,
             $"all replicas of service {service.After.Name} run on the node of {MountedData.Describe(volume)}, but "
             + $"max_replicas_per_node allows only {service.After.MaxReplicasPerNode} there",
-            $"remove that limit, or {AdviseOwnFiles(volume)}");
+            $"remove that limit, or {AdviseOwnFiles(volume)}"
+            + (DataPaths.IsPath(volume) || DatabasePaths.AreWrittenBy(service.After) ? ""
+                : "; with `x-orc-shared: true` on the volume, replicas on several nodes see the same files"));
 
     private static bool IsWidened(ServiceChange service) => Grows(service)
         || service.Before?.Spec.MaxReplicasPerNode != service.After.MaxReplicasPerNode

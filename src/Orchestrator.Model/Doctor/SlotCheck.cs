@@ -1,6 +1,7 @@
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Doctor;
 
@@ -67,6 +68,9 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
             {
                 Lost = IsLost(node) ? node : null,
             };
+        if (Newest.IsLive() && SharedVolumes.FindHanging(state, Newest) is { } mount
+            && HeldReplica.Explain(state, Newest, nowMs) is { } hang)
+            return new SlotTrouble(hang, $"start the node of volume {mount.Volume} again");
         if (Newest.Observed is { State: ReplicaState.Running, NotReady: true, MissingPorts.Count: 0 })
             return new SlotTrouble(
                 $"its readiness probe fails{(Newest.Observed.Message is { Length: > 0 } said ? $": {said}" : "")}",

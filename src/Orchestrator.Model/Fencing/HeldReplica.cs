@@ -4,7 +4,8 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Fencing;
 
-/// <summary>Explains to users why a replica whose node is silent or down is not replaced yet.</summary>
+/// <summary>Explains to users why a replica whose node is silent or down is not replaced yet, or why it hangs
+/// on the primary node of a shared volume.</summary>
 public static class HeldReplica
 {
     /// <summary>Returns the explanation, or null if the node answers, or if the replica is replaced at once.</summary>
@@ -15,6 +16,9 @@ public static class HeldReplica
     {
         if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node)
             return null;
+        if (node.Answers() && SharedVolumes.FindHanging(state, replica) is { IsOutdated: false } client
+            && state.Volumes.GetValueOrDefault(client.Volume) is { } volume && volume.On(client.NodeId) is { } copy)
+            return SharedVolumes.DescribeLoss(state, volume, copy);
         if (node.IsSilent() && !replica.Rebalancing)
             return $"{node.Hostname} is silent, but the replica may still run there";
         if (!NodeRules.IsHeld(replica, node))
@@ -33,7 +37,7 @@ public static class HeldReplica
         var left = Math.Max(1000, node.AwaySinceMs() + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;
         // Users can remove the node, so that the replica is replaced at once. They get this advice only if the replica
         // has no data there, because the record of the data would be lost with the node.
-        var quicker = VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Count > 0 ? ""
+        var quicker = VolumeNames.OnNode(replica).Any() ? ""
             : $"; if that machine is off, `orc node rm --force {node.Hostname}` replaces it at once";
         return $"{node.Hostname} does not answer; the replica will be replaced in {Amount.Seconds(left)}, when the "
             + $"node has surely stopped it{quicker}";

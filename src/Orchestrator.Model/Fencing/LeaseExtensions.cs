@@ -14,7 +14,7 @@ public static class LeaseExtensions
     /// <summary>Returns the ids of the nodes that may still keep the replica of a silent node running.</summary>
     public static IEnumerable<string> Outstanding(ClusterState state, Replica replica, Node node) =>
         !replica.Spec.HasStandby() ? []
-        : VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot)
+        : VolumeNames.OnNode(replica)
             .Select(name => state.Volumes.GetValueOrDefault(name)?.On(node.Id)?.Standby).OfType<VolumeStandby>()
             .Where(standby => !IsRecalled(standby, node)).SelectMany(standby => standby.Extenders).Distinct();
 

@@ -37,7 +37,8 @@ public static class LevelTable
         Volumes(
             "with the propagation `shared` or `rshared`", "its mounts would appear on the node",
             mount => mount.Propagation is "shared" or "rshared"),
-        Volumes("on NFS or SMB", "the owners of files on NFS or SMB cannot be mapped", IsRemote),
+        Volumes(
+            "on NFS or SMB, or with `x-orc-shared`", "the owners of files on NFS or SMB cannot be mapped", IsRemote),
         Volumes(
             "from `/dev`, `/proc` or `/sys`", "the owners of files in /dev, /proc and /sys cannot be mapped",
             IsOfKernel),

@@ -67,5 +67,5 @@ internal static class SettingUses
         && DataPaths.Normalize(mount.Source).Split('/') is ["", "dev" or "proc" or "sys", ..];
 
     public static bool IsRemote(MountSpec mount) =>
-        mount.DriverOptions.GetValueOrDefault("type") is "nfs" or "nfs4" or "cifs" or "smb3";
+        mount.SharedVolume || mount.DriverOptions.GetValueOrDefault("type") is "nfs" or "nfs4" or "cifs" or "smb3";
 }

@@ -7,25 +7,37 @@ namespace Orchestrator.Model.Placement;
 /// <summary>Says that a slot needs files which only one node has.</summary>
 internal sealed record DataUse(Service Service, int Slot, Volume Volume, VolumeCopy Copy)
 {
+    /// <summary>True if the slot mounts the volume by NFS, and so need not follow it.</summary>
+    public bool IsShared { get; private init; }
+
     /// <summary>A volume with a standby has its own way to another node, and the files of a global service belong to
     /// their node. So neither is listed.</summary>
-    public static IEnumerable<DataUse> Of(ClusterState state, Service service) =>
+    public static IEnumerable<DataUse> Of(ClusterState state, Service service) => service.Spec.HasSharedVolume()
+        ? FindLocal(state, service).Concat(FindShared(state, service)) : FindLocal(state, service);
+
+    private static IEnumerable<DataUse> FindShared(ClusterState state, Service service) =>
+        from name in service is { Removing: false, Run: null } ? SharedVolumes.NamesOf(service.Stack, service.Spec) : []
+        let copy = SharedVolumes.FindPrimary(state.Volumes.GetValueOrDefault(name))
+        where copy is { Filled: true, Standby: null, CopiedTo: "" }
+        select new DataUse(service, 1, state.Volumes[name], copy) { IsShared = true };
+
+    private static IEnumerable<DataUse> FindLocal(ClusterState state, Service service) =>
         service is not { Removing: false, Run: null, Spec: { Mode: not ServiceMode.Global, Container: { } container } }
         || container.Mounts.Count + container.UnnamedVolumes.Count == 0 || service.Spec.HasStandby() ? []
         : from slot in Enumerable.Range(1, Math.Max(1, service.Spec.Replicas))
-          from name in VolumeNames.Tying(service.Stack, service.Spec, slot)
+          from name in VolumeNames.Local(service.Stack, service.Spec, slot)
           let volume = state.Volumes.GetValueOrDefault(name)
           let copy = volume is null ? null : volume.Of(service.Id, slot) ?? FindOnlyCopy(state, service, volume)
           where copy is { Filled: true, LeftBehind: false, Standby: null, CopiedTo: "" } && copy.IsOnlyHere()
           select new DataUse(service, slot, volume, copy);
 
     /// <summary>Returns whether two uses on one node must stay together.</summary>
-    public bool IsConnectedTo(DataUse other) => (Service.Id, Slot) == (other.Service.Id, other.Slot)
-        || Volume.Name == other.Volume.Name || Needs(other) || other.Needs(this);
+    public bool IsConnectedTo(DataUse other) => Volume.Name == other.Volume.Name || (!IsShared && !other.IsShared
+        && ((Service.Id, Slot) == (other.Service.Id, other.Slot) || Needs(other) || other.Needs(this)));
 
     /// <summary>Returns whether the slot cannot stay on the node of its files.</summary>
     public bool MustLeave(ClusterState state, Node node) => node.MovesVolumes
-        || (state.Stacks.GetValueOrDefault(Service.Stack)?.KeepsDataInPlace != true
+        || (!IsShared && state.Stacks.GetValueOrDefault(Service.Stack)?.KeepsDataInPlace != true
             && (IsExcluded(state, node) || HasOutgrown(state, node)));
 
     private bool IsExcluded(ClusterState state, Node node) => !NodeRules.Allows(Service, node, state.Cluster)

@@ -16,6 +16,9 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     public ReplicaReason Reason { get; init; } = ReplicaReason.NoNode;
 
+    /// <summary>True if a refused node is only too full, so that another one could help.</summary>
+    public bool LacksRoom { get; init; }
+
     /// <summary>Returns a change after which a refused node passes, or an empty text if none is known.</summary>
     public Func<Node, string> Remedy { get; init; } = _ => "";
 
@@ -24,6 +27,13 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     public static Filter NotDrained { get; } = new("drained", c => c.Node.Availability == Availability.Active);
 
     public static Filter StaysOn { get; } = new Filter("shutting down", c => !c.Node.IsShuttingDown());
+
+    public static Filter HasNfs { get; } = new Filter(
+        "has no NFS in the kernel, for which Ubuntu needs linux-modules-extra, and Red Hat needs kernel-modules",
+        c => c.Node.Description.HasNfs)
+    {
+        Remedy = node => $"install that package on {node.Hostname}, and restart its agent",
+    };
 
     /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes are about to leave its node.</summary>
     public static Filter EvenIfDrained { get; } = new("", _ => true);
@@ -54,6 +64,8 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
             filters.Add(OfImage(spec));
         if (spec.PartnerPlatforms.Count > 0)
             filters.Add(OfPartners(spec));
+        if (spec.HasSharedVolume())
+            filters.Add(HasNfs);
         if (spec.Reservations is { NanoCpus: > 0 } cpus)
             filters.Add(OfCpus(cpus.NanoCpus));
         if (spec.Reservations is { MemoryBytes: > 0 } memory)
@@ -80,15 +92,15 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
             : new($"cannot be matched with '{text}'", _ => false);
 
     public static Filter OfCpus(long nanoCpus) =>
-        new Filter($"lacks {Amount.Cpus(nanoCpus)} to reserve", c => c.FreeNanoCpus >= nanoCpus);
+        new Filter($"lacks {Amount.Cpus(nanoCpus)} to reserve", c => c.FreeNanoCpus >= nanoCpus) { LacksRoom = true };
 
     public static Filter OfMemory(long bytes) =>
-        new Filter($"lacks {Amount.Bytes(bytes)} to reserve", c => c.FreeMemoryBytes >= bytes);
+        new Filter($"lacks {Amount.Bytes(bytes)} to reserve", c => c.FreeMemoryBytes >= bytes) { LacksRoom = true };
 
     public static Filter OfGeneric(string name, long amount) => new(Text($"lacks {amount} {name}"), c => c.FreeGeneric(name) >= amount);
 
     public static Filter OfHostPort(PortSpec port) =>
-        new($"has port {Ports.Name(port)} taken", c => c.HasFreePort(port));
+        new($"has port {Ports.Name(port)} taken", c => c.HasFreePort(port)) { LacksRoom = true };
 
     private static Filter OfImage(ServiceSpec spec) => new Filter(
         $"cannot run the image, which is {SpecPlatforms.Describe(spec.ImagePlatforms)}",

@@ -41,7 +41,7 @@ internal sealed class KeptRoom
     private Node? FindHome(Wanted wanted)
     {
         var (service, spec, slot) = (wanted.Service, wanted.Replica.Spec, wanted.Replica.Slot);
-        var copy = VolumeNames.Pinning(service.Stack, spec, slot)
+        var copy = VolumeNames.Pinning(service.Stack, spec, slot).ExceptShared(service.Stack, spec)
             .Select(name => _state.Volumes.GetValueOrDefault(name)?.Of(service.Id, slot))
             .FirstOrDefault(each => each is { Filled: true } && each.IsOnlyHere());
         return _state.Nodes.GetValueOrDefault(copy?.NodeId ?? "") is { } node

@@ -33,7 +33,7 @@ internal sealed record MemberGroup(ClusterState State, string Stack, Members Mem
 
     /// <summary>Returns the nodes that have the present files of a slot.</summary>
     public IEnumerable<string> FindHomes(ServiceSpec spec, int slot) =>
-        from name in VolumeNames.Tying(Stack, spec, slot)
+        from name in VolumeNames.Local(Stack, spec, slot)
         let copy = State.Volumes.GetValueOrDefault(name)?.Of(ServiceIds.Of(Stack, spec.Name), slot)
         where copy is { Filled: true, LeftBehind: false } && copy.IsOnlyHere()
         select copy.NodeId;

@@ -32,7 +32,7 @@ public sealed partial record Members(IReadOnlyList<ServiceSpec> Services)
 
     private static IEnumerable<MountSpec> WrittenBy(ServiceSpec spec) => (spec.Container?.Mounts ?? [])
         .Where(mount => !mount.ReadOnly && mount.Source.Length > 0 && mount.Type != MountType.Tmpfs
-            && mount.KindOf() is not (MountKind.Ephemeral or MountKind.SharedPath)
+            && !mount.SharedVolume && mount.KindOf() is not (MountKind.Ephemeral or MountKind.SharedPath)
             && (mount.Type != MountType.Bind || DataPaths.MayHoldData(DataPaths.Normalize(mount.Source))));
 
     // The members of an update may have different tags for a while.

@@ -62,7 +62,10 @@ internal static class Neighbours
         var (counts, most) = (scheduler.CountsOf(serviceId), spec.MaxReplicasPerNode);
         return new(
             string.Create(CultureInfo.InvariantCulture, $"runs {spec.Name} already (max_replicas_per_node {most})"),
-            c => counts.Live(c.Node.Id) < most);
+            c => counts.Live(c.Node.Id) < most)
+        {
+            LacksRoom = true,
+        };
     }
 
     // A service may have an affinity for itself, so that all its replicas run on one node. Then its first replica may

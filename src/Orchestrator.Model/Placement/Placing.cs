@@ -55,6 +55,7 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         : string.Join('\n', [
             spec.Platform, $"{spec.Reservations}", GpuFilters.KeyOf(spec, ServiceIds.StackOf(serviceId)),
             string.Join(' ', spec.ImagePlatforms), string.Join(' ', spec.PartnerPlatforms),
+            spec.HasSharedVolume() ? "nfs" : "",
             .. spec.Constraints, .. Candidate.HostPortsOf(spec).Select(p => p.ToString()),
             .. scheduler.Networks.IdsOf(serviceId, spec)]);
 

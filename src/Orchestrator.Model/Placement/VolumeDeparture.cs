@@ -19,7 +19,11 @@ public sealed class VolumeDeparture
     {
         (_state, From, _uses, _earlier) = (state, from, uses, earlier);
         Volumes = [.. uses.Select(use => FindOutermost(use.Volume.Name)).Distinct()];
-        Slots = [.. uses.DistinctBy(use => (use.Service.Id, use.Slot)).Select(use => (use.Service, use.Slot))];
+        Slots =
+        [
+            .. uses.Where(use => !use.IsShared).DistinctBy(use => (use.Service.Id, use.Slot))
+                .Select(use => (use.Service, use.Slot)),
+        ];
     }
 
     public Node From { get; }
@@ -27,7 +31,7 @@ public sealed class VolumeDeparture
     /// <summary>A path within another one is left out, because it travels with that.</summary>
     public IReadOnlyList<string> Volumes { get; }
 
-    public IEnumerable<Service> Services => Slots.Select(each => each.Service).DistinctBy(service => service.Id);
+    public IEnumerable<Service> Services => _uses.Select(use => use.Service).DistinctBy(service => service.Id);
 
     /// <summary>The nodes that can run all replicas, the best one first.</summary>
     public IReadOnlyList<Node> Targets => field ??= FindTargets();
@@ -45,12 +49,13 @@ public sealed class VolumeDeparture
         from volume in Volumes
         select (volume, node.Id);
 
+    /// <summary>The slots that go with the volumes.</summary>
     internal IReadOnlyList<(Service Service, int Slot)> Slots { get; }
 
     internal IEnumerable<VolumeCopy> Copies => Volumes.Select(name => _state.Volumes[name].On(From.Id)!);
 
     internal IEnumerable<Replica> Replicas => Volumes
-        .SelectMany(name => VolumeNames.Users(_state.ReplicasOn(From.Id), name)).DistinctBy(replica => replica.Id);
+        .SelectMany(name => VolumeNames.Users(_state, From.Id, name)).DistinctBy(replica => replica.Id);
 
     /// <summary>Returns a text such as "volume shop_data".</summary>
     public string Describe() => string.Join(
@@ -103,12 +108,12 @@ public sealed class VolumeDeparture
 
     private List<Node> FindTargets()
     {
-        var (first, ranking) = (Slots[0].Service, new Scheduler(_state));
+        var (first, ranking) = (_uses[0].Service, new Scheduler(_state));
         var placing = new Placing(ranking, first.Id, first.Spec);
         return
         [
             .. _state.Nodes.Values.Where(node => node.Id != From.Id && HasNoOtherFiles(node) && HasRestOfData(node))
-                .Where(HasReadPaths).OrderBy(node => placing.RankOf(ranking.CandidateOf(node)))
+                .Where(HasReadPaths).Where(CanServe).OrderBy(node => placing.RankOf(ranking.CandidateOf(node)))
                 .Where(Fits).Take(MaxTargets),
         ];
     }
@@ -118,14 +123,19 @@ public sealed class VolumeDeparture
 
     // A restore may have brought one volume of a slot to another node, and the rest must follow it.
     private bool HasRestOfData(Node node) => Slots.All(each =>
-        VolumeNames.Tying(each.Service.Stack, each.Service.Spec, each.Slot)
+        VolumeNames.Local(each.Service.Stack, each.Service.Spec, each.Slot)
             .Select(name => _state.Volumes.GetValueOrDefault(name)?.Of(each.Service.Id, each.Slot))
             .All(copy => copy is not { Filled: true } || !copy.IsOnlyHere() || copy.NodeId == From.Id
                 || copy.NodeId == node.Id));
 
     // A path that is only read does not move, and would be empty on a node without it.
-    private bool HasReadPaths(Node node) => Services.SelectMany(each => HeldData.Of(_state, each.Stack, each.Spec))
+    private bool HasReadPaths(Node node) => Slots.Select(each => each.Service).Distinct()
+        .SelectMany(service => HeldData.Of(_state, service.Stack, service.Spec))
         .All(data => !data.NodeIds.Contains(From.Id) || data.NodeIds.Contains(node.Id));
+
+    private bool CanServe(Node node) => _uses.FindAll(use => use.IsShared) is not [_, ..] shared
+        || (node.Answers() && !node.IsDraining()
+            && PrimaryPlaces.FindMisfit(_state, node, shared.ConvertAll(use => use.Service)) is null);
 
     // The replicas arrive together, so each one's neighbours still run on the old node.
     private bool Fits(Node node)

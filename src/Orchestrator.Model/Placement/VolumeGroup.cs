@@ -51,7 +51,7 @@ internal sealed record VolumeGroup(IReadOnlyList<string> Volumes, IReadOnlyList<
 
     private static List<string> VolumesOf(StackSpec stack, ServiceSpec spec, int slot) =>
     [
-        .. VolumeNames.Tying(stack.Name, spec, slot),
+        .. VolumeNames.Local(stack.Name, spec, slot),
         .. DataPaths.Joined(stack, spec, slot),
         .. SidecarLinks.Ties(stack, spec),
     ];

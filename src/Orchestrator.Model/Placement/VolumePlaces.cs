@@ -37,7 +37,7 @@ internal sealed class VolumePlaces(ClusterState state)
 
     /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
     public bool Concern(Service service, ServiceSpec spec, int slot) =>
-        VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
+        Recorded(service, spec, slot).Any() || Joined(service, spec, slot).Count > 0
         || HeldPaths(service, spec, slot).Any() || HeldData.Of(state, service.Stack, spec).Any()
         || SharedHolds.Of(state, service, spec, slot).Any();
 
@@ -135,7 +135,10 @@ internal sealed class VolumePlaces(ClusterState state)
         select held;
 
     private static IEnumerable<string> Own(Service service, ServiceSpec spec, int slot) =>
-        VolumeNames.Tying(service.Stack, spec, slot);
+        VolumeNames.Local(service.Stack, spec, slot);
+
+    private static IEnumerable<string> Recorded(Service service, ServiceSpec spec, int slot) =>
+        VolumeNames.Pinning(service.Stack, spec, slot).ExceptShared(service.Stack, spec);
 
     private static bool IsHeld(Bound bound) => bound.Copies.TrueForAll(copy => copy.Held.Length > 0);
 
@@ -265,14 +268,19 @@ internal sealed class VolumePlaces(ClusterState state)
         if (best is not null)
             return ([best], null);
         var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => NodeNames.Describe(state, n) + Why(n, r!)));
-        var shared = !DataPaths.IsPath(bound[0].Volume) || DatabasePaths.AreWrittenBy(spec) ? ""
-            : spec.Container.Mounts.Any(mount => DataPaths.DeviceOf(mount) == bound[0].Volume)
-                ? "; if all nodes have these files, mount the path itself with x-orc-shared"
-                : "; if all nodes have these files, add x-orc-shared";
+        var shared = DatabasePaths.AreWrittenBy(spec) ? "" : AdviceToShare(spec, bound[0], refusals);
         var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready))
             ?? WayOut(bound[0], refusals);
         return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
+
+    private static string AdviceToShare(ServiceSpec spec, Bound bound, IReadOnlyList<Filter?> refusals) =>
+        spec.Container.Mounts.Any(mount => DataPaths.DeviceOf(mount) == bound.Volume)
+            ? "; if all nodes have these files, mount the path itself with x-orc-shared"
+        : DataPaths.IsPath(bound.Volume) ? "; if all nodes have these files, add x-orc-shared"
+        : refusals.Any(refusal => refusal is { LacksRoom: true }) && !VolumeNames.IsOfSlot(bound.Volume)
+            && bound.Copies[0].Kind == PathKind.PathLocal
+            ? "; with `x-orc-shared: true` on the volume, its replicas can run on other nodes" : "";
 
     private VolumeDeparture? FindDeparture(List<Bound> bound) => Departures.FirstOrDefault(departure => bound.Exists(
         each => departure.Has(each.Volume) && each.Copies.Exists(copy => copy.NodeId == departure.From.Id)));
@@ -349,7 +357,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private void Take(Service service, ServiceSpec spec, int slot, string nodeId)
     {
         var (serviceId, isGlobal) = (service.Id, spec.Mode == ServiceMode.Global);
-        var volumes = VolumeNames.Pinning(service.Stack, spec, slot);
+        var volumes = Recorded(service, spec, slot);
         _placed.Add((serviceId, nodeId));
         foreach (var volume in volumes.Where(v => Find(v)?.On(nodeId)?.IsOf(serviceId, slot) != true))
         {

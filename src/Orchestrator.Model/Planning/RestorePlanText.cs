@@ -59,7 +59,7 @@ public sealed class RestorePlanText(RestorePlan plan)
     private IEnumerable<string> ListStopped() => Restored.Where(volume => !volume.IsLost).Select(volume => volume.Data)
         .Concat(_switches.SelectMany(each => each.AlsoHeld))
         .SelectMany(data => data.IsShared ? SharedData.UsersOf(plan.State, data.Volume.Name)
-            : VolumeNames.Users(plan.State.ReplicasOn(data.Copy.NodeId), data.Volume.Name))
+            : VolumeNames.Users(plan.State, data.Copy.NodeId, data.Volume.Name))
         .Select(replica => $"{replica.Stack}/{replica.Service}").Distinct().Order(StringComparer.Ordinal);
 
     private IEnumerable<string> ListProblems(bool mayFail) =>

@@ -28,8 +28,15 @@ internal sealed class RunningSlots(ImaginedCluster cluster)
         && cluster.State.ReplicasOf(later.ServiceId).All
             .Any(replica => replica.Slot == later.Slot && replica.IsLive() && replica.FailuresInRow > 0);
 
+    // Without a leader, a server with a standby goes on only while the standby extends its lease.
+    private bool IsServed(VolumeClient client) =>
+        cluster.Departure.Spares(cluster.State.Nodes.GetValueOrDefault(client.NodeId))
+        && (cluster.Departure.HasLeader || StandbyGroups.Find(cluster.State, client.Volume) is not { } group
+            || (cluster.Departure.Spares(group.Standby) && LeaseRecalls.MayExtend(group)));
+
     private bool Runs(Replica replica) => replica.IsHealthy() && replica.Desired == DesiredState.DesiredRunning
         && cluster.Departure.Spares(cluster.State.Nodes.GetValueOrDefault(replica.NodeId))
         && !cluster.State.Services[replica.ServiceId].HasNoTraffic(replica.SpecRevision)
+        && replica.SharedVolumes.All(IsServed)
         && (cluster.Departure.HasLeader || !replica.Spec.IsFenced() || Extended.Contains(replica.Id));
 }

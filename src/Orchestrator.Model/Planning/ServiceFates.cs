@@ -27,8 +27,8 @@ internal sealed class ServiceFates(RunningSlots before, RunningSlots after)
     private ServiceFate OfActive(Service service)
     {
         var had = before.Of(service.Id);
-        var isUntouched = Departure.HasLeader && !_hosted.Contains(service.Id) && ReferenceEquals(
-            before.Cluster.State.ReplicasOf(service.Id), after.Cluster.State.ReplicasOf(service.Id));
+        var isUntouched = Departure.HasLeader && !_hosted.Contains(service.Id) && !service.Spec.HasSharedVolume()
+            && ReferenceEquals(before.Cluster.State.ReplicasOf(service.Id), after.Cluster.State.ReplicasOf(service.Id));
         var has = isUntouched ? had
             : after.Of(service.Id).Where(slot => !before.KeepsFailing(slot.Value)).ToDictionary();
         var fate = new ServiceFate { Service = service.Id, Replicas = had.Count, Remaining = has.Count };

@@ -29,8 +29,8 @@ public static class StackValidation
             return [LevelErrors.TooEarly(key)];
         if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
             return options;
-        if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)
-            return standbys;
+        if (SharedVolumeRules.Errors(spec, state).Concat(StandbyRules.Errors(spec, state)).ToList() is [_, ..] volumes)
+            return volumes;
         var ports = ClusterPorts.Of(state.Cluster);
         var impossible = spec.Services.SelectMany(s => ports.Errors(s).Concat(TooBig(s, state))).ToList();
         return impossible.Count > 0 || RefusalOf(put, state) is not { } refusal
@@ -45,6 +45,7 @@ public static class StackValidation
         { AutoUpdate.Rehearse: true } => "rehearse in x-orc-update",
         { Container.Log.Discards: true } => "the log driver none",
         { Container.HasUmask: true } => "umask",
+        _ when service.HasSharedVolume() => "x-orc-shared on a volume",
         { Container: { } container } when GpuAsks.NeedsEighthLevel(container) => "this way to ask for GPUs",
         { Job.Cron.Overlap: Overlap.Queue } => "a queue of runs",
         _ => service.Networks.Any(network => network.HidesName) ? "use_service_name_alias" : null,

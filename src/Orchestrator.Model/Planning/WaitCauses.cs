@@ -19,6 +19,8 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
     {
         if (!Departure.HasLeader)
             return WithoutLeader(old);
+        if (!Departure.IsDrain && old.SharedVolumes.FirstOrDefault(IsLost) is { } client)
+            return OfVolume(client.Volume, State.Nodes[client.NodeId]);
         var slot = State.ReplicasOf(service.Id).Slot(old.Slot).All;
         var next = slot.LastOrDefault(replica => replica.IsLive());
         if (old.OneAttempt && next is null)
@@ -54,9 +56,12 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
             : $"it stops after {Amount.Time(StableIdentity.FenceAfterMs(old.Spec))} without a quorum of servers",
         QuorumForecast.Remedy);
 
+    private bool IsLost(VolumeClient client) => Departure.NodeIds.Contains(client.NodeId)
+        && SharedVolumes.IsCurrent(client, State.Volumes.GetValueOrDefault(client.Volume));
+
     private string? FindTie(Replica replica) => !Departure.Takes(replica) ? null
         : !Departure.IsDrain ? VolumeNames.AwaitedBy(State, replica).FirstOrDefault()
-        : VolumeNames.Tying(replica.Stack, PlacementRules.For(service, replica), replica.Slot).FirstOrDefault(name =>
+        : VolumeNames.Local(replica.Stack, PlacementRules.For(service, replica), replica.Slot).FirstOrDefault(name =>
             State.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false } copy
             && copy.IsOnlyHere());
 
@@ -78,7 +83,8 @@ internal sealed class WaitCauses(ImaginedCluster cluster, Service service)
             : State.Volumes[volume].IsUnnamed() ? "give it a name and x-orc-standby, or mount a tmpfs if it is a cache"
             : State.Volumes[volume].On(node.Id)!.Kind == PathKind.PathDevice
                 ? "if all nodes share its device, add x-orc-shared to the mount"
-            : service.Spec.HasStandby() ? "add a worker that can be its standby; `orc volume ls` says what is missing"
+            : service.Spec.Container.Mounts.Any(mount => mount.Standby is not null)
+                ? "add a worker that can be its standby; `orc volume ls` says what is missing"
             : $"give the volume x-orc-standby with max_loss, {backup}";
         return new WaitCause($"volume {volume} is on {node.Hostname}, and has no standby", remedy);
     }

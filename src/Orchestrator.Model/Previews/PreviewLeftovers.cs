@@ -29,7 +29,7 @@ public sealed class PreviewLeftovers(ClusterState state)
 
     /// <summary>Returns the volumes that no replica uses on the node any more.</summary>
     public IEnumerable<Volume> VolumesOn(string nodeId) => Volumes.Where(volume =>
-        volume.On(nodeId) is { Held: "" } && !VolumeNames.Users(state.ReplicasOn(nodeId), volume.Name).Any());
+        volume.On(nodeId) is { Held: "" } && !VolumeNames.Users(state, nodeId, volume.Name).Any());
 
     /// <summary>Returns the names and digests that a node must remove, each with its preview.</summary>
     public IEnumerable<(string Stack, string Name)> ImagesOf(IEnumerable<NodeImage> images, long nowMs) =>

@@ -34,6 +34,7 @@ public static class PreviewMounts
             if (volume.ExternalName.Length + volume.DriverOptions.Count > 0)
                 notes.Add($"volume {volume.Name}: the preview has a plain volume of its own in its place");
             (volume.ExternalName, volume.Id, volume.Ephemeral, volume.Standby) = ("", "", false, null);
+            volume.Shared = false;
             volume.DriverOptions.Clear();
         }
         var byPath = mounts.Where(mount => mount.Type == MountType.Bind).GroupBy(m => DataPaths.Normalize(m.Source));
@@ -51,6 +52,7 @@ public static class PreviewMounts
         if (mount.External && spec.Volumes.FirstOrDefault(known => known.ExternalName == mount.Source) is { } volume)
             mount.Source = volume.Name;
         (mount.External, mount.VolumeId, mount.Ephemeral, mount.Standby) = (false, "", false, null);
+        mount.SharedVolume = false;
         mount.DriverOptions.Clear();
         mount.KeptVolumes.Clear();
     }

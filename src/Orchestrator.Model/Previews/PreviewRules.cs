@@ -67,6 +67,6 @@ public static class PreviewRules
 
     private static bool IsOwn(string stack, MountSpec mount) =>
         mount is { External: false, VolumeId: "", Ephemeral: false, Standby: null, DriverOptions.Count: 0 }
-        && mount.KeptVolumes.Values.Append(VolumeNames.Of(stack, mount)).OfType<string>()
+        && !mount.SharedVolume && mount.KeptVolumes.Values.Append(VolumeNames.Of(stack, mount)).OfType<string>()
             .All(name => name.StartsWith($"{stack}_", StringComparison.Ordinal));
 }

@@ -54,6 +54,7 @@ internal sealed class Decisions
             case Operation.KindOneofCase.AssignReplica:
                 next.NodeId = operation.AssignReplica.NodeId;
                 next.Gpus.Add(operation.AssignReplica.Gpus);
+                next.SharedVolumes.Add(operation.AssignReplica.SharedVolumes);
                 (next.Message, next.Reason) = ("", ReplicaReason.None);
                 return next;
             case Operation.KindOneofCase.SetMessage:

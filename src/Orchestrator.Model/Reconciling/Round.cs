@@ -249,7 +249,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     private bool HoldAtGate(Wanted wanted)
     {
         if ((WithdrawnPermits.WaitsFor(state, wanted.Service, wanted.Replica.Spec)
-            ?? PreviewGates.WaitsFor(state, wanted.Service, wanted.Replica.Spec)) is not { } why)
+            ?? PreviewGates.WaitsFor(state, wanted.Service, wanted.Replica.Spec)
+            ?? PrimaryPlaces.WaitsFor(state, wanted.Service, wanted.Replica.Spec)) is not { } why)
             return false;
         Hold(wanted, why);
         return true;
@@ -402,15 +403,21 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
                 AssignReplica = new AssignReplica
                 {
                     ReplicaId = wanted.Replica.Id, NodeId = nodeId, Gpus = { _gpus.Take(wanted.Service.Id, nodeId) },
+                    SharedVolumes = { PlanMounts(wanted, nodeId) },
                 },
             });
     }
+
+    private IEnumerable<VolumeClient> PlanMounts(Wanted wanted, string nodeId) =>
+        nodeId.Length == 0 || !wanted.Replica.Spec.HasSharedVolume() ? []
+            : PrimaryPlaces.Plan(state, wanted.Service, wanted.Replica.Spec, state.Nodes[nodeId]);
 
     private void Create(Wanted wanted, string nodeId, Explanation why)
     {
         var replica = wanted.Replica.Copy();
         replica.NodeId = nodeId;
         replica.Gpus.Add(_gpus.Take(wanted.Service.Id, nodeId));
+        replica.SharedVolumes.Add(PlanMounts(wanted, nodeId));
         (replica.Message, replica.Reason) = (why.Message, why.Reason);
         // Leave the spec out of the operation if the service has the same one. The servers then copy it from the
         // service, and the operation stays small.

@@ -27,6 +27,7 @@ internal static class VoluntaryMoves
         && state.Services.GetValueOrDefault(replica.ServiceId) is { } service
         && replica.SpecRevision == service.SpecRevision
         && MayRunTwice(state, service) && !HasData(state, service, replica.Slot)
+        && PrimaryPlaces.WaitsFor(state, service, service.Spec) is null
         && !IsBeingReplaced(state, move) && !HasFailedToMove(state, move);
 
     private static bool MayRunTwice(ClusterState state, Service service) =>

@@ -37,6 +37,7 @@ internal static class ReplicaChanges
         (replica.RunningMs, replica.NotReadyMs, replica.Rebalancing) = (0, 0, false);
         replica.SlotHostname = replica.IsPlaced() ? HostnameChanges.NameFor(draft, replica) : "";
         replica.SizeBytes = replica.IsPlaced() ? service.MeasuredBytes() : 0;
+        SharedVolumeChanges.Bind(draft, replica);
         draft.Put(replica);
         if (replica.IsPlaced())
             NotePlace(draft, replica);
@@ -58,6 +59,8 @@ internal static class ReplicaChanges
         next.SlotHostname = HostnameChanges.NameFor(draft, next);
         next.SizeBytes = draft.Service(replica.ServiceId).MeasuredBytes();
         next.Gpus.Add(assign.Gpus);
+        next.SharedVolumes.Add(assign.SharedVolumes);
+        SharedVolumeChanges.Bind(draft, next);
         (next.Message, next.Reason) = ("", ReplicaReason.None);
         next.Observed = new Observed { State = ReplicaState.Assigned };
         draft.Put(next);

@@ -66,8 +66,9 @@ internal static class ReturningReplicas
     private static bool HasItsResources(Draft draft, Node node, Replica replica) =>
         replica.LostAs.Addresses.All(a => draft.Network(a.Key) is { } network && HasAddress(network, node, a.Value))
         && SecretUsers.VersionsIn(replica.Spec).All(version => draft.Secrets.Find(version) is not null)
+        && replica.SharedVolumes.All(client => SharedVolumes.IsCurrent(client, draft.Volume(client.Volume)))
         && VolumeNames.Declared(replica.Stack, replica.Spec, replica.Slot, draft.Level)
-            .All(name => draft.Volume(name)?.On(node.Id) is { LeftBehind: false, Held: "" } copy
+            .All(name => draft.Volume(name)?.On(replica.NodeOf(name)) is { LeftBehind: false, Held: "" } copy
                 && (copy.IsOf(replica.ServiceId, replica.Slot) || !copy.IsOnlyHere()));
 
     private static bool HasAddress(Network network, Node node, string address) =>

@@ -27,7 +27,11 @@ internal static class AdoptedGenerations
 
     /// <summary>Returns whether a replica that a machine reports may go on with the files that it has there. It must
     /// not if another copy in use has the same data, because that one is newer, or their order is unknown.</summary>
-    public static bool MayGoOn(Draft draft, Replica replica) => draft.Level < FormatLevel.Fourth
+    /// <remarks>The report does not tell which server of a shared volume the replica has mounted.</remarks>
+    public static bool MayGoOn(Draft draft, Replica replica) =>
+        !replica.Spec.HasSharedVolume() && HasRightFiles(draft, replica);
+
+    private static bool HasRightFiles(Draft draft, Replica replica) => draft.Level < FormatLevel.Fourth
         || replica.Spec.Mode == ServiceMode.Global
         || (!MustBePlacedAnew(replica)
             && VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot, draft.Level)

@@ -30,8 +30,11 @@ public sealed class RestoreTargets(ClusterState state)
             if (nodes.RemoveAll(node => !NodeRules.Suits(service.Spec, node, state.Cluster)) > 0 && nodes.Count == 0)
                 return (null, $"no node has the platform of {service.Id} and meets its constraints "
                     + $"[{string.Join(", ", service.Spec.Constraints)}]; `orc node label` gives a node labels");
-        var needsPool = services.Exists(service => service.Spec.HasStandby());
-        return (nodes.MinBy(node => (needsPool && !node.Description.KeepsStandbys, RankOf(node, data))), "");
+        var needsPool = services.Exists(service => service.Spec.Container.Mounts.Any(m => m.Standby is not null));
+        var needsNfs = services.Exists(service => service.Spec.HasSharedVolume());
+        var best = nodes.MinBy(node => (
+            needsNfs && !node.Description.HasNfs, needsPool && !node.Description.KeepsStandbys, RankOf(node, data)));
+        return (best, "");
     }
 
     // The services of a stack may share volumes or be sidecars, so all its data of one machine stays together.

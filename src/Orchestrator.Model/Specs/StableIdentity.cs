@@ -86,10 +86,10 @@ public static class StableIdentity
             earlier.KeptVolumes.Clear();
             return earlier;
         }
-        // Each slot gets its own volume, with two exceptions. Users choose the names of external volumes, so all slots
-        // share these. They also share volumes with driver options, because the options would mount the same data for
-        // each slot.
-        if (!spec.StableIdentity || mount is not { Type: MountType.Volume, External: false, Source.Length: > 0, DriverOptions.Count: 0 })
+        // Each slot gets its own volume, unless the file says that all have the same one. Users choose the names of
+        // external volumes, and driver options would mount the same data for each slot.
+        if (!spec.StableIdentity || mount.SharedVolume
+            || mount is not { Type: MountType.Volume, External: false, Source.Length: > 0, DriverOptions.Count: 0 })
             return mount;
         var own = mount.Clone();
         own.Source = string.Create(CultureInfo.InvariantCulture, $"{mount.Source}.{slot}");

@@ -13,12 +13,17 @@ public static class StandbySpecs
     /// continues their work.</summary>
     public static bool IsFenced(this ServiceSpec spec) => spec.StableIdentity || spec.HasLease || spec.HasStandby();
 
+    /// <summary>Returns whether the replicas run beside a volume with a standby, and follow it.</summary>
     public static bool HasStandby(this ServiceSpec spec) =>
-        spec.Container is { Mounts.Count: > 0 } container && container.Mounts.Any(m => m.Standby is not null);
+        spec.Container is { Mounts.Count: > 0 } container && container.Mounts.Any(FollowsStandby);
+
+    /// <summary>The replicas of a shared volume run on any node, and its server has the lease in their place.</summary>
+    public static bool FollowsStandby(this MountSpec mount) => mount is { Standby: not null, SharedVolume: false };
 
     /// <summary>Returns the smallest loss that a volume of the service allows, or null if none names one.</summary>
     public static long? MaxLossMs(this ServiceSpec spec) =>
-        spec.Container?.Mounts.Where(m => m.Standby?.MaxLossMs > 0).Min(m => (long?)m.Standby.MaxLossMs);
+        spec.Container?.Mounts.Where(m => m.FollowsStandby() && m.Standby.MaxLossMs > 0)
+            .Min(m => (long?)m.Standby.MaxLossMs);
 
     /// <summary>Returns a policy that satisfies all of these, with the defaults filled in.</summary>
     public static StandbyPolicy Strictest(IReadOnlyCollection<StandbyPolicy> policies) => new()

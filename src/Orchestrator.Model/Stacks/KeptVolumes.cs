@@ -16,7 +16,8 @@ public static class KeptVolumes
             foreach (var mount in service.Container.Mounts)
             {
                 mount.KeptVolumes.Clear();
-                if (service.Mode != ServiceMode.Global && !mount.External && mount.KindOf() == MountKind.Volume
+                if (service.Mode != ServiceMode.Global && mount is { External: false, SharedVolume: false }
+                    && mount.KindOf() == MountKind.Volume
                     && VolumeNames.Of(stack.Name, mount) is { } common && !TextTemplate.IsTemplate(common))
                     mount.KeptVolumes.Add(Find(state, stack.Name, service, mount, common));
             }

@@ -94,7 +94,7 @@ public static class PresentStacks
             if (volume is null)
                 volumes.Add(volume = new VolumeSpec { Name = mount.Source });
             (volume.Id, volume.Ephemeral, volume.Standby) = (mount.VolumeId, mount.Ephemeral, mount.Standby);
-            volume.NoBackup = mount.NoBackup;
+            (volume.NoBackup, volume.Shared) = (mount.NoBackup, mount.SharedVolume);
             volume.ExternalName = mount.External ? mount.Source : "";
             volume.DriverOptions.Clear();
             volume.DriverOptions.Add(mount.DriverOptions);

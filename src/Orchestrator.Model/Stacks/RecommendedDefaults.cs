@@ -138,7 +138,7 @@ public static class RecommendedDefaults
         && spec.Container.Mounts.Any(mount => mount is
         {
             Type: MountType.Volume, Source.Length: > 0, ReadOnly: false, Ephemeral: false, External: false,
-            DriverOptions.Count: 0,
+            DriverOptions.Count: 0, SharedVolume: false,
         });
 
     /// <param name="Section">The mapping that has the key, or an empty string for the service itself.</param>

@@ -150,7 +150,8 @@ internal static class ServiceFields
         + $"{(mount.Subpath.Length > 0 ? "/" + mount.Subpath : "")}"
         + (mount.ReadOnly ? ":ro" : "") + (mount.TmpfsSizeBytes > 0 ? " " + Amount.Bytes(mount.TmpfsSizeBytes) : "")
         + (mount.TmpfsMode != 0 ? Text($" mode {mount.TmpfsMode}") : "") + (mount.CreateHostPath ? " create" : "")
-        + (mount.Ephemeral ? " ephemeral" : "") + (mount.NoCopy ? " nocopy" : "") + (mount.Shared ? " shared" : "")
+        + (mount.Ephemeral ? " ephemeral" : "") + (mount.NoCopy ? " nocopy" : "")
+        + (mount.Shared || mount.SharedVolume ? " shared" : "")
         + (mount.NoBackup ? " without backups" : "")
         + (mount.Standby is null ? "" : $" (standby: {StandbySpecs.Describe(mount.Standby)})")
         + string.Concat(mount.TmpfsOptions.Select(option => $" {option}"))

@@ -160,6 +160,8 @@ public static class StackPlan
                 $"x-orc-standby: {StandbySpecs.Describe(known.Standby)} -> {StandbySpecs.Describe(spec.Standby)}");
         if (known.NoBackup != spec.NoBackup)
             fields.Add($"x-orc-backup: {(spec.NoBackup ? "true -> false" : "false -> true")}");
+        if (known.Shared != spec.Shared)
+            fields.Add($"x-orc-shared: {(spec.Shared ? "false -> true" : "true -> false")}");
         if (known.Ephemeral != spec.Ephemeral)
             fields.Add(
                 $"x-orc-ephemeral: {(known.Ephemeral ? "true" : "false")} -> {(spec.Ephemeral ? "true" : "false")}");

@@ -20,6 +20,13 @@ public static class LeaseRecalls
         && owner.Unclaimed.Any(held => held.Spec.HasStandby()) && group.Record.Extenders.Count > 0
         && !LeaseExtensions.IsRecalled(group.Record, owner);
 
+    /// <summary>Returns whether a silent owner may still serve a shared volume. No replica shows that, because the
+    /// clients run on other nodes.</summary>
+    public static bool MayServe(StandbyGroup group, StandbyFacts facts) =>
+        group is { IsServed: true, Owner: { Status: not NodeStatus.NodeReady } owner }
+        && (facts.SilenceOf(owner.Id).Ms < StableIdentity.GoneAfterMs(SharedVolumeSpecs.ServerSpec)
+            || (group.Record.Extenders.Count > 0 && !LeaseExtensions.IsRecalled(group.Record, owner)));
+
     /// <summary>Returns why no recall can prove that the owner has stopped writing, or null if one can. Since the
     /// backup, the owner may have got a standby that the restored state does not even know as a node.</summary>
     public static string? FindUnknownLease(StandbyGroup group) =>

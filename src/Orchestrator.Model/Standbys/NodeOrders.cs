@@ -75,7 +75,7 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     private StandbyOrder Follow(StandbyGroup group) => new(Order(group, group.OwnerId))
     {
         Handover = group.Handover,
-        Images = { group.Specs.Select(spec => PullOf(spec.Container)).Distinct() },
+        Images = { group.Specs.Except([SharedVolumeSpecs.ServerSpec]).Select(s => PullOf(s.Container)).Distinct() },
     };
 
     private ImagePull PullOf(ContainerSpec container) => new()

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -34,20 +35,35 @@ public sealed record StandbyGroup(
 
     public string Held => Copies.Select(copy => copy.Held).FirstOrDefault(held => held.Length > 0, "");
 
-    /// <summary>The replicas on the owner that use the volumes, or have used them.</summary>
+    /// <summary>The members that go with the volumes. The others mount them by NFS.</summary>
+    public IEnumerable<(Service Service, int Slot)> Followers => Members.Where(member =>
+        VolumeNames.Local(member.Service.Stack, member.Service.Spec, member.Slot).Any(Has));
+
+    /// <summary>The services that mount one of the volumes by NFS.</summary>
+    public List<Service> Clients =>
+    [
+        .. Members.Select(member => member.Service).DistinctBy(service => service.Id)
+            .Where(service => SharedVolumes.NamesOf(service.Stack, service.Spec).Any(Has)),
+    ];
+
+    /// <summary>True if the owner may run an NFS server for one of the volumes.</summary>
+    public bool IsServed => Copies.Any(copy => copy.Server is not null);
+
+    /// <summary>The replicas on the owner that use the volumes, or have used them, and the live clients.</summary>
     public IReadOnlyList<Replica> Replicas => field ??=
     [
-        .. State.ReplicasOn(OwnerId).All.Values.Where(replica =>
-            VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Any(Has)),
+        .. OnOwner.Union(Volumes.Where(_ => IsServed).SelectMany(each => VolumeNames.Users(State, OwnerId, each.Name))),
     ];
 
     public IEnumerable<Replica> Users => Replicas.Where(replica => replica.IsLive());
 
-    public IEnumerable<ServiceSpec> Specs => Members.Select(member => member.Service.Spec)
-        .Concat(Replicas.Where(MayRun).Select(replica => replica.Spec));
+    /// <summary>The specs of all that may write to the files on the owner.</summary>
+    public IEnumerable<ServiceSpec> Specs => Followers.Select(member => member.Service.Spec)
+        .Concat(OnOwner.Where(MayRun).Select(replica => replica.Spec))
+        .Concat(IsServed ? [SharedVolumeSpecs.ServerSpec] : []);
 
     public bool MustLeave => Record.Moves || (Owner is { } owner && (owner.IsDraining()
-        || Members.Any(member => !NodeRules.Allows(member.Service, owner, State.Cluster))));
+        || Followers.Any(member => !NodeRules.Allows(member.Service, owner, State.Cluster))));
 
     /// <summary>Identifies the handover once all replicas have stopped for it, and is 0 otherwise.</summary>
     public ulong Handover =>
@@ -59,6 +75,9 @@ public sealed record StandbyGroup(
 
     public bool IsUncompared => Volumes.Any(volume =>
         DataRules.WhyNotStart(State, volume, volume.On(OwnerId)!) is { Kind: DataObstacleKind.Uncompared });
+
+    private IReadOnlyList<Replica> OnOwner => field ??=
+        [.. State.ReplicasOn(OwnerId).All.Values.Where(replica => VolumeNames.OnNode(replica).Any(Has))];
 
     public bool Has(string volume) => Volumes.Any(own => own.Name == volume);
 

@@ -31,7 +31,7 @@ public static class StandbyGroups
         .SelectMany(group => group.Volumes, (_, volume) => volume.Name);
 
     private static bool MayHaveStandby(ClusterState state, VolumeCopy copy) => copy.Standby is not null
-        || copy.Users.Any(user => ServiceOf(state, user)?.Spec.HasStandby() == true);
+        || copy.Users.Any(user => ServiceOf(state, user)?.Spec.Container.Mounts.Any(m => m.Standby != null) == true);
 
     // A job needs the volumes of its ended runs again.
     private static Service? ServiceOf(ClusterState state, VolumeUser user) =>
@@ -76,9 +76,9 @@ public static class StandbyGroups
     [
         .. from user in single.Copies.First().Users
            let service = ServiceOf(single.State, user)
-           where service is null || single.Members.Any(member => member.Service.Id == service.Id)
+           where service is null || single.Followers.Any(member => member.Service.Id == service.Id)
            select FormattableString.Invariant($"{user.ServiceId}.{user.Slot}"),
-        .. from member in single.Members
+        .. from member in single.Followers
            let stack = single.State.Stacks.GetValueOrDefault(member.Service.Stack)?.Spec
            from tie in SidecarLinks.Ties(stack, member.Service.Spec)
            select $"{member.Service.Stack} {tie}",

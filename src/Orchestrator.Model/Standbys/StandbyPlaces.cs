@@ -22,13 +22,15 @@ public static class StandbyPlaces
         : node.Condition is { Empties: true } ? $"{node.Hostname} is {node.DescribeCondition()}"
         : group.Volumes.FirstOrDefault(volume => volume.On(node.Id) is { LeftBehind: false }) is { } other
             ? $"{node.Hostname} has volume {other.Name} already"
-        : Misfit(group, node) ?? group.Members.Where(m => !NodeRules.Allows(m.Service, node, group.State.Cluster))
-            .Select(m => $"the constraints of {m.Service.Id} exclude {node.Hostname}").FirstOrDefault();
+        : (group.Clients is [_, ..] clients ? PrimaryPlaces.FindMisfit(group.State, node, clients) : null)
+            ?? Misfit(group, node)
+            ?? group.Followers.Where(m => !NodeRules.Allows(m.Service, node, group.State.Cluster))
+                .Select(m => $"the constraints of {m.Service.Id} exclude {node.Hostname}").FirstOrDefault();
 
     /// <summary>Returns the reason why the replicas could not follow their volumes to any node.</summary>
     public static string? Tie(StandbyGroup group) =>
-        (from member in @group.Members
-         from name in VolumeNames.Tying(member.Service.Stack, member.Service.Spec, member.Slot)
+        (from member in @group.Followers
+         from name in VolumeNames.Local(member.Service.Stack, member.Service.Spec, member.Slot)
          where !@group.Has(name)
              && @group.State.Volumes.GetValueOrDefault(name)?.On(@group.OwnerId) is { LeftBehind: false } copy
              && copy.IsOnlyHere()
@@ -66,7 +68,7 @@ public static class StandbyPlaces
     private static string? Misfit(StandbyGroup group, Node node)
     {
         var scheduler = new Scheduler(group.State);
-        foreach (var (service, _) in group.Members.Where(m => m.Slot <= Math.Max(1, m.Service.Spec.Replicas)))
+        foreach (var (service, _) in group.Followers.Where(m => m.Slot <= Math.Max(1, m.Service.Spec.Replicas)))
         {
             // The neighbours that a replica needs are on the owner now, and are placed anew with it.
             var spec = service.Spec.Clone();

@@ -84,7 +84,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
 
     // The slots of a service move in turn, as they do without volumes.
     private static string? FindMovingSlot(StandbyGroup group) =>
-        (from id in @group.Users.Select(user => user.ServiceId).Distinct()
+        (from id in @group.Users.Select(user => user.ServiceId).Except(@group.Clients.Select(client => client.Id))
          from other in @group.State.ReplicasOf(id).All
          where other.IsLive() && !@group.Members.Any(m => m.Service.Id == id && m.Slot == other.Slot)
              && IsMoving(@group.State, other)
@@ -97,10 +97,11 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             .SelectMany(name => state.Volumes.GetValueOrDefault(name)?.Copies ?? [])
             .Any(copy => copy.Held.Length > 0 || copy.Standby?.Epoch > replica.Revision);
 
+    // The clients of a shared volume must all stop at once, so no budget could ever allow it.
     private static string? KeptAvailable(StandbyGroup group)
     {
         var leaving = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var user in group.Users)
+        foreach (var user in group.Users.Where(user => !user.SharedVolumes.Any(client => group.Has(client.Volume))))
         {
             if (group.State.Services.GetValueOrDefault(user.ServiceId) is { } service
                 && !DisruptionBudget.Allows(group.State, service, user, leaving))
@@ -187,7 +188,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     // A service that is being removed is not worth the loss of the last writes.
     private ChangeStandby? FailOver(StandbyGroup group) =>
         !group.Users.Any() && !group.Members.Any(member => member.Service.Removing)
-        && !LeaseRecalls.MayKeepUnclaimed(group) && FailoverObstacle(group, facts) is null
+        && !LeaseRecalls.MayKeepUnclaimed(group) && !LeaseRecalls.MayServe(group, facts)
+        && FailoverObstacle(group, facts) is null
         && facts.SilenceOf(group.OwnerId).Ms >= group.Specs.Max(StableIdentity.GoneAfterMs) ? Promote(group) : null;
 
     private ChangeStandby Promote(StandbyGroup group) => new()
@@ -240,7 +242,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         if (group.Handover > 0 && facts.CopyOn(group.Record.NodeId, group)?.Handover == group.Handover
             && CanTakeOver(group) && group is { IsUncompared: false, Doubt: null })
             return Promote(group);
-        var stoppingMs = group.Specs.Select(spec => spec.DrainMs + StableIdentity.GraceMs(spec)).DefaultIfEmpty().Max();
+        var stoppingMs = group.Specs.Concat(group.Clients.Select(client => client.Spec))
+            .Select(spec => spec.DrainMs + StableIdentity.GraceMs(spec)).DefaultIfEmpty().Max();
         var isHandover = group.Held == StandbyGroup.HandingOver && group.MustLeave;
         var goesOn = group is { IsOwnerReady: true, Policy: not null, Doubt: not { Kind: DataObstacleKind.Behind } }
             && facts.ClusterMs - group.Record.HeldMs < stoppingMs + HandoverMs

@@ -19,11 +19,12 @@ public static class StandbyRules
     public static string? Error(string stack, ServiceSpec service, MountSpec mount) => mount switch
     {
         { Standby: null, Type: MountType.Volume, Source.Length: > 0, Ephemeral: false, DriverOptions.Count: 0 }
-            when service.HasStandby() => $"volume {mount.Source} needs x-orc-standby"
+            when service.HasStandby() && !mount.SharedVolume => $"volume {mount.Source} needs x-orc-standby"
                 + (DatabasePaths.Contains(mount.Target) ? "" : " or x-orc-ephemeral")
                 + ", because another volume of the service has a standby, and the service could not follow that one",
         { Standby: null } => null,
-        _ => (MountError(stack, service, mount) ?? ServiceError(service) ?? PolicyError(service, mount.Standby))
+        _ => (MountError(stack, service, mount) ?? (mount.SharedVolume ? null : ServiceError(service))
+            ?? PolicyError(mount.SharedVolume ? SharedVolumeSpecs.ServerSpec : service, mount.Standby))
             is { } error ? $"x-orc-standby of volume {mount.Source} {error}" : null,
     };
 
@@ -37,7 +38,7 @@ public static class StandbyRules
 
     public static IEnumerable<string> Warnings(StackSpec stack, ClusterState state)
     {
-        var services = stack.Services.Where(service => service.HasStandby()).ToList();
+        var services = stack.Services.Where(each => each.Container.Mounts.Any(m => m.Standby is not null)).ToList();
         return services.Count == 0 ? [] : state.Nodes.Values.Select(Obstacle).OfType<string>().Take(NamedMost)
             .Concat(services.SelectMany(s => Warnings(stack.Name, s, state), (s, text) => $"service {s.Name}: {text}"));
     }
@@ -47,8 +48,10 @@ public static class StandbyRules
         var allowed = state.Nodes.Values.Where(node => NodeRules.Suits(service, node, state.Cluster));
         if (allowed.Count(node => node.Description.KeepsStandbys) < 2)
             yield return "its volumes get no standby until a second node can run the service";
-        else if (LoneServer.Warning(state, service, [.. allowed]) is { } warning)
+        else if (service.HasStandby() && LoneServer.Warning(state, service, [.. allowed]) is { } warning)
             yield return warning;
+        if (!service.HasStandby())
+            yield break;
         foreach (var mount in service.Container.Mounts.Where(m => !m.ReadOnly && DataPaths.Of(m) is not null))
             yield return $"the writable bind mount {mount.Source} has no standby, and can keep the service from a "
                 + "failover; mount it read-only, or use a volume";

@@ -1,4 +1,5 @@
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Status;
 
@@ -18,7 +19,8 @@ public static class ReplicaStatuses
 
     /// <summary>Returns whether the replica could take traffic, even if its version gets none.</summary>
     public static bool IsReady(ClusterState state, Replica replica) =>
-        replica.IsServing() && replica.Desired == DesiredState.DesiredRunning && !IsOnDownNode(state, replica);
+        replica.IsServing() && replica.Desired == DesiredState.DesiredRunning && !IsOnDownNode(state, replica)
+        && SharedVolumes.FindHanging(state, replica) is null;
 
     public static bool Serves(ClusterState state, Service service, Replica replica) =>
         IsReady(state, replica) && !service.HasNoTraffic(replica.SpecRevision);
@@ -37,7 +39,7 @@ public static class ReplicaStatuses
         _ when !replica.IsPlaced() => ReplicaCondition.Waiting,
         { Observed.Health: Health.Unhealthy } => ReplicaCondition.Unhealthy,
         _ when replica.State() != ReplicaState.Running => ReplicaCondition.Starting,
-        _ => replica.IsServing() ? ReplicaCondition.Running : ReplicaCondition.NotReady,
+        _ => IsReady(state, replica) ? ReplicaCondition.Running : ReplicaCondition.NotReady,
     };
 
     private static ReplicaCondition OfEnded(Service? service, Replica replica) => replica.Observed switch

@@ -9,7 +9,7 @@ internal static class CommonVolumes
 {
     /// <summary>Returns the volumes and paths that keep all replicas of the service on one node.</summary>
     public static IEnumerable<string> Of(ClusterState state, string stack, ServiceSpec spec) =>
-        VolumeNames.Tying(stack, spec, 1).Intersect(VolumeNames.Tying(stack, spec, 2)).Where(name => Joins(spec, name)
+        VolumeNames.Local(stack, spec, 1).Intersect(VolumeNames.Local(stack, spec, 2)).Where(name => Joins(spec, name)
             && state.Volumes.GetValueOrDefault(name)?.Copies.Any(copy => !copy.IsOnlyHere()) != true);
 
     /// <summary>Returns whether a new slot uses the copy that other slots of its service have. The slots of a stable

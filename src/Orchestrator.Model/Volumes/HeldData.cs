@@ -18,8 +18,8 @@ public static class HeldData
     /// <summary>Returns the named volumes that a service makes if no node has them. Those of a preview always begin
     /// anew.</summary>
     public static IEnumerable<string> MadeBy(string stack, ServiceSpec spec) =>
-        from mount in spec.Mode == ServiceMode.Global || PreviewNames.IsPreview(stack) ? []
-            : spec.Container?.Mounts ?? []
+        from mount in PreviewNames.IsPreview(stack) ? [] : spec.Container?.Mounts ?? []
+        where spec.Mode != ServiceMode.Global || mount.SharedVolume
         where mount is { External: false, Source.Length: > 0 } && mount.KindOf() == MountKind.Volume
         from name in SlotsOf(spec).Select(slot => VolumeNames.OfSlot(stack, spec, mount, slot)).Distinct()
         where name is not null
@@ -37,7 +37,8 @@ public static class HeldData
         if (spec.Mode == ServiceMode.Global || state.Stacks.GetValueOrDefault(stack)?.Holders is not [_, ..] all)
             return [];
         var names = MountedBy(spec).Concat(volumes?.Where(name => !DataPaths.IsPath(name)) ?? []);
-        return all.IntersectBy(names, data => data.Name).Where(data => !IsRecorded(state, data.Name));
+        return all.IntersectBy(names.ExceptShared(stack, spec), data => data.Name)
+            .Where(data => !IsRecorded(state, data.Name));
     }
 
     /// <summary>Returns the holders on which the service may run.</summary>

@@ -26,7 +26,7 @@ public static class MoveWarnings
         from user in state.Volumes.GetValueOrDefault(name)?.On(node.Id)?.Users ?? []
         let service = state.Services.GetValueOrDefault(user.ServiceId)
         where service is { Removing: false, Run: null }
-            && VolumeNames.Tying(service.Stack, service.Spec, user.Slot).Contains(name)
+            && VolumeNames.Local(service.Stack, service.Spec, user.Slot).Contains(name)
         select (service, user.Slot);
 
     private static string Describe(ClusterState state, Service service, string name) =>
@@ -36,7 +36,7 @@ public static class MoveWarnings
     {
         if (!NodeRules.Allows(service, target, state.Cluster))
             return $"its constraints allow {target.Hostname}, or its data has followed them to another node";
-        var isApart = VolumeNames.Tying(service.Stack, service.Spec, slot)
+        var isApart = VolumeNames.Local(service.Stack, service.Spec, slot)
             .Select(other => state.Volumes.GetValueOrDefault(other)?.Of(service.Id, slot))
             .Any(copy => copy is not null && copy.IsOnlyHere() && copy.NodeId != target.Id);
         return isApart ? $"its other volumes are on {target.Hostname}, too" : null;

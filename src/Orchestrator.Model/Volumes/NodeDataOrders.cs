@@ -24,7 +24,7 @@ public static class NodeDataOrders
 
     /// <summary>Returns the identities that a replica's node checks, and writes beside the files.</summary>
     public static Dictionary<string, DataIdentity> IdentitiesOf(ClusterState state, Replica replica) =>
-        (from name in VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Distinct(StringComparer.Ordinal)
+        (from name in VolumeNames.OnNode(replica).Distinct(StringComparer.Ordinal)
          let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
          where copy is { Identity: not null, LeftBehind: false, Kind: not PathKind.PathDevice } && replica.IsLive()
          select (name, copy.Identity)).ToDictionary(StringComparer.Ordinal);

@@ -44,7 +44,7 @@ public static class SoleUse
 
     private static bool IsWritableHere(MountSpec mount) => mount switch
     {
-        { ReadOnly: true } or { Ephemeral: true } => false,
+        { ReadOnly: true } or { Ephemeral: true } or { SharedVolume: true } => false,
         { Type: MountType.Bind } => !s_systemPaths.Any(p => DataPaths.IsWithin(mount.Source, p))
             && !mount.Source.EndsWith(".sock", StringComparison.Ordinal),
         { Type: MountType.Volume } => !IsShared(mount.DriverOptions.GetValueOrDefault("type", "")),

@@ -8,10 +8,11 @@ internal static class UseRecords
     /// <summary>Notes that a replica begins or ends to use a volume.</summary>
     public static void Note(Draft draft, Replica replica, string name)
     {
+        var nodeId = replica.NodeOf(name);
         if (draft.Level < FormatLevel.Fifth
-            || draft.Volume(name)?.On(replica.NodeId)?.UserOf(replica.ServiceId, replica.Slot)?.ReplicaId != replica.Id)
+            || draft.Volume(name)?.On(nodeId)?.UserOf(replica.ServiceId, replica.Slot)?.ReplicaId != replica.Id)
             return;
-        var user = draft.Edit(name).On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!;
+        var user = draft.Edit(name).On(nodeId)!.UserOf(replica.ServiceId, replica.Slot)!;
         Set(user, TargetsOf(replica.Stack, replica.Spec, replica.Slot, name), draft.Revision);
         // The service comes first, because the replica may be older than its x-orc-backup.
         ServiceSpec[] specs = [draft.Service(replica.ServiceId)?.Spec ?? replica.Spec, replica.Spec];

@@ -14,15 +14,16 @@ internal static class VolumeChanges
         var knowsSlots = draft.Level >= FormatLevel.Second;
         foreach (var volume in NamesOf(draft, replica).Select(name => draft.Edit(name, replica.Stack)))
         {
-            var isGlobal = knowsSlots && replica.Spec.Mode == ServiceMode.Global;
-            volume.Take(replica.NodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs, isGlobal);
+            var isGlobal = knowsSlots && IsOfNode(replica, volume.Name);
+            var nodeId = replica.NodeOf(volume.Name);
+            volume.Take(nodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs, isGlobal);
             if (!knowsSlots)
                 volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
             if (draft.Level >= FormatLevel.Fifth && IsNamedAfter(volume, replica))
                 volume.Stack = replica.Stack;
             if (draft.Level >= FormatLevel.Eighth)
                 NoteDevice(volume, replica);
-            IdentityChanges.Use(draft, volume.Name, replica.NodeId);
+            IdentityChanges.Use(draft, volume.Name, nodeId);
             UseRecords.Note(draft, replica, volume.Name);
             SupersededCopies.Note(draft, replica, volume.Name);
         }
@@ -43,9 +44,13 @@ internal static class VolumeChanges
             }
     }
 
+    // A global service has a volume for each node, unless all of them share it.
+    private static bool IsOfNode(Replica replica, string volume) =>
+        replica.Spec.Mode == ServiceMode.Global && replica.SharedVolumes.All(client => client.Volume != volume);
+
     private static void NoteDevice(Volume volume, Replica replica)
     {
-        var copy = volume.On(replica.NodeId)!;
+        var copy = volume.On(replica.NodeOf(volume.Name))!;
         if (VolumeNames.Devices(replica.Stack, replica.Spec, replica.Slot).Contains(volume.Name))
             copy.Kind = PathKind.PathDevice;
         else if (copy.Kind == PathKind.PathDevice)
@@ -78,17 +83,17 @@ internal static class VolumeChanges
         if (replica.State() < ReplicaState.Starting)
             return;
         foreach (var name in NamesOf(draft, replica))
-            if (draft.Volume(name)?.On(replica.NodeId) is { } copy
+            if (draft.Volume(name)?.On(replica.NodeOf(name)) is { } copy
                 && copy.UserOf(replica.ServiceId, replica.Slot) is { } user)
             {
                 if (!replica.IsLive())
                     UseRecords.Note(draft, replica, name);
                 SupersededCopies.Note(draft, replica, name);
                 if (copy.IsMissing && replica.State() == ReplicaState.Running && draft.Level >= FormatLevel.Fifth)
-                    draft.Edit(name).On(replica.NodeId)!.IsMissing = false;
+                    draft.Edit(name).On(copy.NodeId)!.IsMissing = false;
                 if (!copy.Filled)
                     Observed(draft, replica, name);
-                if (user.OfSlot && replica.Observed.StartedMs > 0 && replica.Spec.Mode == ServiceMode.Global)
+                if (user.OfSlot && replica.Observed.StartedMs > 0 && IsOfNode(replica, name))
                     draft.Edit(name).On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
             }
     }
@@ -96,14 +101,14 @@ internal static class VolumeChanges
     private static void Observed(Draft draft, Replica replica, string name)
     {
         if (replica.Observed.StartedMs > 0 || replica.State() is not (ReplicaState.Rejected or ReplicaState.Shutdown or ReplicaState.Orphaned))
-            draft.Edit(name).On(replica.NodeId)!.Filled = true;
+            draft.Edit(name).On(replica.NodeOf(name))!.Filled = true;
         // The node may have made the directory, and the removal of a preview finds it only by its record.
         else if (replica.State() == ReplicaState.Orphaned || PreviewNames.IsPreview(replica.Stack))
-            draft.Edit(name).On(replica.NodeId)!.Doubtful = true;
-        else if (!MayHoldData(draft, replica, name) && !IsHeldByAnother(draft, replica))
+            draft.Edit(name).On(replica.NodeOf(name))!.Doubtful = true;
+        else if (!MayHoldData(draft, replica, name) && !IsHeldByAnother(draft, replica, name))
         {
             var volume = draft.Edit(name);
-            volume.Leave(volume.On(replica.NodeId)!, replica.ServiceId, replica.Slot);
+            volume.Leave(volume.On(replica.NodeOf(name))!, replica.ServiceId, replica.Slot);
         }
     }
 
@@ -290,10 +295,11 @@ internal static class VolumeChanges
     /// <summary>Returns whether the volume may have data although no replica has reported its start there: an earlier
     /// replica was lost before it could report. Servers of the first release do not know this rule.</summary>
     private static bool MayHoldData(Draft draft, Replica ended, string volume) =>
-        draft.Level >= FormatLevel.Second && draft.Volume(volume)?.On(ended.NodeId)?.Doubtful == true;
+        draft.Level >= FormatLevel.Second && draft.Volume(volume)?.On(ended.NodeOf(volume))?.Doubtful == true;
 
-    private static bool IsHeldByAnother(Draft draft, Replica ended) =>
-        draft.ReplicasOf(ended.ServiceId).Slot(ended.Slot).All.Any(r => r.Id != ended.Id && r.IsLive() && r.NodeId == ended.NodeId);
+    private static bool IsHeldByAnother(Draft draft, Replica ended, string volume) =>
+        draft.ReplicasOf(ended.ServiceId).Slot(ended.Slot).All
+            .Any(r => r.Id != ended.Id && r.IsLive() && r.NodeOf(volume) == ended.NodeOf(volume));
 
     // Servers of earlier releases keep no records of bind mounts.
     private static IEnumerable<string> NamesOf(Draft draft, Replica replica) =>

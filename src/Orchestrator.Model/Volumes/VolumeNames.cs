@@ -71,21 +71,39 @@ public static class VolumeNames
         .Where(mount => spec.Mode != ServiceMode.Global && mount.KindOf() == MountKind.BlockDevice)
         .Select(mount => OfSlot(stack, spec, mount, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
 
-    /// <summary>Returns the live replicas on a node that use the volume.</summary>
-    public static IEnumerable<Replica> Users(NodeReplicas onNode, string volume, int level = FormatLevel.Newest) =>
-        onNode.All.Values.Where(r => r.IsLive() && (DataPaths.IsPath(volume)
-            ? DataPaths.Used(r.Stack, r.Spec, r.Slot, level).Any(path => DataPaths.Overlap(path, volume))
-            : Pinning(r.Stack, r.Spec, r.Slot, level).Contains(volume)));
+    /// <summary>Returns the volumes and paths that the replica needs on its own node.</summary>
+    internal static IEnumerable<string> Local(string stack, ServiceSpec spec, int slot) =>
+        Tying(stack, spec, slot).ExceptShared(stack, spec);
+
+    /// <summary>Returns the volumes and paths with a record that the replica has on its own node.</summary>
+    internal static IEnumerable<string> OnNode(Replica replica, int level = FormatLevel.Newest) =>
+        Pinning(replica.Stack, replica.Spec, replica.Slot, level).ExceptShared(replica.Stack, replica.Spec);
+
+    /// <summary>Returns the live replicas that use a node's copy of the volume. The clients of a shared volume count
+    /// only while its node is ready, because they hang otherwise, and end when the volume gets other files.</summary>
+    public static IEnumerable<Replica> Users(ClusterState state, string nodeId, string volume) =>
+        Users(state.ReplicasOn(nodeId), volume, FormatLevel.Newest).Concat(ClientsOf(
+            state.Volumes.GetValueOrDefault(volume), state.Nodes.GetValueOrDefault(nodeId), state.ReplicasOf));
 
     /// <summary>Returns the users as a change sees them, so that an old entry of the log keeps its result.</summary>
     internal static IEnumerable<Replica> Users(Draft draft, string nodeId, string volume) =>
-        Users(draft.ReplicasOn(nodeId), volume, draft.Level);
+        Users(draft.ReplicasOn(nodeId), volume, draft.Level)
+            .Concat(ClientsOf(draft.Volume(volume), draft.Node(nodeId), draft.ReplicasOf));
+
+    private static IEnumerable<Replica> Users(NodeReplicas onNode, string volume, int level) =>
+        onNode.All.Values.Where(r => r.IsLive() && (DataPaths.IsPath(volume)
+            ? DataPaths.Used(r.Stack, r.Spec, r.Slot, level).Any(path => DataPaths.Overlap(path, volume))
+            : OnNode(r, level).Contains(volume)));
+
+    private static IEnumerable<Replica> ClientsOf(Volume? volume, Node? node, Func<string, ServiceReplicas> of) =>
+        node?.Status == NodeStatus.NodeReady && volume?.On(node.Id) is { } copy
+            ? SharedVolumes.ClientsOf(volume, copy, of) : [];
 
     /// <summary>Returns the names of the volumes whose data must already be on the replica's node. The replica must not
     /// begin with an empty volume there. Each name comes with the id of the transfer that brought the data to the node.
     /// The id is empty if the data was created there.</summary>
     public static IEnumerable<KeyValuePair<string, string>> FoundBy(ClusterState state, Replica replica) =>
-        from name in Pinning(replica.Stack, replica.Spec, replica.Slot).Concat(Joined(state, replica))
+        from name in OnNode(replica).Concat(Joined(state, replica))
         let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
         where copy is { Kind: not PathKind.PathDevice } && copy.IsOnlyHere()
             && (copy.Arrival.Length > 0 || TieOf(state, replica, name) == DataTie.Ties)
@@ -128,7 +146,7 @@ public static class VolumeNames
 
     /// <summary>Returns the node that will take over the replica's volumes when their node is drained.</summary>
     internal static Node? StandbyOf(ClusterState state, Replica replica) => !replica.Spec.HasStandby() ? null
-        : Named(replica.Stack, replica.Spec, replica.Slot)
+        : Named(replica.Stack, replica.Spec, replica.Slot).ExceptShared(replica.Stack, replica.Spec)
             .Select(name => state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)?.Standby?.NodeId ?? "")
             .Select(id => state.Nodes.GetValueOrDefault(id)).FirstOrDefault(node => node is not null);
 
@@ -141,7 +159,7 @@ public static class VolumeNames
 
     /// <summary>Returns the volumes with written files for which the slot would wait if its node were lost.</summary>
     internal static IEnumerable<string> AwaitedBy(ClusterState state, Replica replica) =>
-        from name in Pinning(replica.Stack, replica.Spec, replica.Slot)
+        from name in OnNode(replica)
         where state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId) is { LeftBehind: false } copy
             && copy.IsOnlyHere() && TieOf(state, replica, name) == DataTie.Ties
         select name;

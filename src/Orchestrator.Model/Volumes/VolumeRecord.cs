@@ -114,6 +114,7 @@ public static class VolumeRecord
     {
         making.Users.Clear();
         (making.LeftBehind, making.Held, making.Standby, making.PromotedSnapshot) = (true, "", null, "");
+        making.Server = null;
     }
 
     /// <summary>Removes the slot from the users of this copy. The copy is removed, too, if no replica ever started with

@@ -11,7 +11,8 @@ public static class WriterLeases
     /// not, but a database must be. One with a volume on its node's disk gets no successor elsewhere.</summary>
     public static bool IsOnlyWriter(ServiceSpec spec) =>
         spec is { Mode: ServiceMode.Replicated, VolumeOverlap: false, Job: null } && spec.MaxReplicas() == 1
-        && !spec.Container.Mounts.Any(mount => mount.Source.Length > 0 && mount.KindOf() == MountKind.Volume)
+        && !spec.Container.Mounts.Any(mount =>
+            mount is { Source.Length: > 0, SharedVolume: false } && mount.KindOf() == MountKind.Volume)
         && (SoleUse.IsNeededBy(spec) || (spec.Update is not { BlueGreen: true }
             && (spec.Update?.Order != RolloutOrder.StartFirst || DatabasePaths.AreWrittenBy(spec))));
 

@@ -58,7 +58,7 @@ public sealed partial class ComposeExampleTests
             update.Description.GenericResources["gpu"] = 2;
             (update.Description.Ipv6, update.Description.RunsHooks) = (true, true);
             update.Description.LimitsEgress = update.Description.ChangesEgress = true;
-            update.Description.FillsVariables = true;
+            update.Description.FillsVariables = update.Description.HasNfs = true;
             update.Description.Isolations.Add(
                 Enum.GetValues<Isolation>().Select(level => new IsolationTrial { Level = level }));
             update.Description.WireguardKey = "key";

@@ -316,7 +316,7 @@ internal sealed class FakeCluster
     {
         if (_moving is { } moving)
         {
-            if (moving.Volumes.Any(name => VolumeNames.Users(State.ReplicasOn(moving.From.Id), name).Any()))
+            if (moving.Volumes.Any(name => VolumeNames.Users(State, moving.From.Id, name).Any()))
                 return;
             Do(moving.Imagine(moving.Targets[0]));
             _moving = null;

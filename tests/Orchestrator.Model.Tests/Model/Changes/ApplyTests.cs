@@ -114,6 +114,7 @@ public sealed class ApplyTests
         var replica = new Replica { Observed = new() { State = ReplicaState.Running }, Spec = Specs.Service("web"), Preparation = new() { NodeId = "a" } };
         replica.LostAs = new();
         replica.Gpus.Add(7);
+        replica.SharedVolumes.Add(new VolumeClient());
         foreach (var field in Replica.Descriptor.Fields.InDeclarationOrder()
             .Where(f => f.FieldType != FieldType.Message && !f.IsRepeated))
             field.Accessor.SetValue(replica, field.FieldType switch

@@ -28,8 +28,8 @@ public sealed class SpecFieldTests
         PortSpec: target protocol_value mode host_ip name published_last allow
         NetworkAttachment: gateway_priority interface_name address hides_name
         NetworkSpec: labels internal external attachable encrypted ipv6
-        VolumeSpec: name labels external_name ephemeral id standby no_backup
-        MountSpec: no_backup
+        VolumeSpec: name labels external_name ephemeral id standby no_backup shared
+        MountSpec: no_backup shared_volume
         MountSpec: standby
         StandbyPolicy: max_loss_ms every_ms keep_ms
         SecretSpec: name kind labels template content version generate

@@ -58,11 +58,11 @@ public sealed class PreviewFieldTests
         limited Resources: cpu_shares blkio_weight generic
         searched MountSpec: target
         kept MountSpec: read_only tmpfs_size_bytes tmpfs_mode tmpfs_options no_copy no_backup
-        replaced MountSpec: external driver_options ephemeral volume_id kept_volumes standby
+        replaced MountSpec: external driver_options ephemeral volume_id kept_volumes standby shared_volume
         limited MountSpec: type source subpath create_host_path propagation shared
         limited SentFiles: path delivery version
         kept VolumeSpec: name no_backup
-        replaced VolumeSpec: external_name driver_options ephemeral id standby
+        replaced VolumeSpec: external_name driver_options ephemeral id standby shared
         renamed VolumeSpec: labels
         kept PortSpec: target protocol_value host_ip name allow
         limited PortSpec: published_tcp_udp published_sctp published_last mode

@@ -11,9 +11,10 @@ internal sealed class StandbyStory
 {
     private readonly Dictionary<string, long> _lostMs = [];
 
-    public StandbyStory(long maxLossMs = 0, bool extends = false, int level = FormatLevel.Newest)
+    public StandbyStory(
+        long maxLossMs = 0, bool extends = false, int level = FormatLevel.Newest, ServiceSpec? service = null)
     {
-        Cluster = DataCluster.Start(DataCluster.WithStandby(maxLossMs), level);
+        Cluster = DataCluster.Start(service ?? DataCluster.WithStandby(maxLossMs), level);
         foreach (var node in Cluster.State.Nodes.Keys.Where(_ => extends).ToList())
             Cluster.Register(node, extends: true);
         Pass(0);
@@ -71,11 +72,16 @@ internal sealed class StandbyStory
     /// <summary>Switches the machine off, and waits until its lease is over.</summary>
     public void Lose(string node)
     {
+        SwitchOff(node);
+        Pass(40_000);
+    }
+
+    public void SwitchOff(string node)
+    {
         Cluster.PowerOff(node);
         Reports.Remove(node);
         _lostMs[node] = ClusterMs;
         Pass(0);
-        Pass(40_000);
     }
 
     /// <summary>Restarts the machine at once. It has a new agent, which has reported nothing.</summary>

@@ -37,6 +37,7 @@ internal static class DataCluster
     public static void Register(this FakeCluster cluster, string node, string process = "", bool extends = false)
     {
         var description = Specs.Node(4, 8192).With(d => (d.KeepsStandbys, d.ExtendsLeases) = (true, extends));
+        description.HasNfs = true;
         cluster.Do(new Operation
         {
             PutNode = new PutNode { Id = node, Hostname = node, Description = description, Process = process },
