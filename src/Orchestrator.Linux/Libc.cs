@@ -76,6 +76,7 @@ internal static unsafe partial class Libc
     [DllImport(Name)] public static extern int unshare(int flags);
     [DllImport(Name)] public static extern int setns(int fd, int type);
 
+    [DllImport(Name)] public static extern int sethostname(byte* name, nuint length);
     [DllImport(Name)] public static extern int poll(PollEntry* entries, nuint count, int timeoutMs);
     [DllImport(Name)] public static extern int eventfd(uint initial, int flags);
     [DllImport(Name)] public static extern int clock_gettime(int clock, TimeSpec* now);

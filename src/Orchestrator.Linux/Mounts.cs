@@ -35,7 +35,7 @@ public sealed record MountPoint(
 
 public static unsafe class Mounts
 {
-    private const int Detach = 2, NoFollow = 8;
+    private const int Force = 1, Detach = 2, NoFollow = 8;
 
     public static void Mount(string source, string target, string? type, MountFlags flags, string? data = null)
     {
@@ -58,6 +58,15 @@ public static unsafe class Mounts
             var error = Libc.Error($"unmount {target}");
             return error.Errno is Errno.EINVAL or Errno.ENOENT ? false : throw error;
         }
+    }
+
+    /// <summary>Lets all calls fail that wait for the server of a network file system. The mount stays.</summary>
+    public static void AbortCalls(string target)
+    {
+        // The kernel aborts the calls before it finds that the mount is busy, which this handle makes sure of.
+        using var busy = FileSystem.Open(target, OpenFlags.Path);
+        fixed (byte* t = Libc.Z(target))
+            _ = Libc.umount2(t, Force | NoFollow);
     }
 
     /// <summary>Lists the mounts that a process sees. The process is a pid, or <c>self</c>.</summary>

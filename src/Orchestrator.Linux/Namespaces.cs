@@ -58,6 +58,16 @@ public static unsafe class Namespaces
         return work();
     });
 
+    /// <summary>Does the same under a hostname that nothing else on the machine sees.</summary>
+    public static T InNetwork<T>(string path, string hostname, Func<T> work) => InNetwork(path, () =>
+    {
+        Unshare(NamespaceKinds.Uts);
+        var name = Libc.Z(hostname);
+        fixed (byte* bytes = name)
+            Libc.Check(Libc.sethostname(bytes, (nuint)(name.Length - 1)), "sethostname");
+        return work();
+    });
+
     /// <summary>Runs <paramref name="work"/> in a new, empty network namespace, which is removed afterwards.</summary>
     public static T InNewNetwork<T>(Func<T> work) => OnOwnThread(() =>
     {

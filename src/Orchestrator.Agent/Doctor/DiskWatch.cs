@@ -43,7 +43,8 @@ internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, Repli
     private async Task LookAsync()
     {
         var uses = replicas.All.Where(r => r.Container?.State == ContainerState.Running)
-            .SelectMany(r => r.Assignment.Spec.Container.Mounts.Where(m => !m.ReadOnly).Select(m => (r.Id, Place: PlaceOf(r.Assignment.Stack, m))))
+            .SelectMany(r => r.Assignment.Spec.Container.Mounts.Where(m => !m.ReadOnly && !m.SharedVolume)
+                .Select(m => (r.Id, Place: PlaceOf(r.Assignment.Stack, m))))
             .Where(u => u.Place.Path.Length > 0).ToList();
         var shared = await _look.AskAsync([dataDirectory, Path.Combine(dataDirectory, "volumes")]);
         IsLow = shared.Values.Any(found => PreviewRoom.IsLow(found.Disk));

@@ -7,6 +7,7 @@ using Orchestrator.Agent.History;
 using Orchestrator.Agent.Images;
 using Orchestrator.Agent.LocalApi;
 using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.Nfs;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
@@ -49,6 +50,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private readonly AgentLoops _loops = new AgentLoops(options.Time, loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
+    private NfsLinks _nfs = null!;
+    private ServingNode _serving = null!;
     private SleepWatch _sleep = null!;
     private ListenerWait _listeners = null!;
     private TrialLoop _trials = null!;
@@ -111,13 +114,13 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var files = DeliveriesOf(engine, kept);
         using var logs = OpenLogArchive(logger);
         using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logs, docker);
-        var replicas = new ReplicaTable(around, options.Time, cancellationToken);
-        around.Owners.Replicas = () => replicas.All;
+        var replicas = CreateReplicaTable(around, cancellationToken);
         using var local = new LocalTable(new LocalSurroundings(
             Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host,
             loggers.CreateLogger<LocalTable>(), cancellationToken)
         { ProvideSockets = docker.Sockets.ProvideToLocal });
         await RecoverAsync(around, replicas, local, dataPlane, logger);
+        ResumeSharedVolumes(around, replicas, cancellationToken);
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         var machine = new MachineUseCases(
@@ -165,6 +168,26 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         http.Wanted = _sleep.Want;
     }
 
+    private ReplicaTable CreateReplicaTable(ReplicaSurroundings around, CancellationToken stop)
+    {
+        var replicas = new ReplicaTable(around, options.Time, stop);
+        around.Owners.Replicas = () => replicas.All;
+        around.Shared.Find = id => replicas.FindRunner(id) is { } runner ? (runner.Assignment, runner.GoesOn) : null;
+        return replicas;
+    }
+
+    private void ResumeSharedVolumes(ReplicaSurroundings around, ReplicaTable replicas, CancellationToken stop)
+    {
+        var directory = Path.Combine(options.RunDirectory, "nfs", "servers");
+        var parts = new NfsParts(directory, options.Hostname, around.Engine, _nfs, options.Time, around.Logger)
+        {
+            Pull = around.PullAsync, LeaseFromMs = around.Lease.FindStartFor,
+        };
+        (_serving = new ServingNode(parts, stop)).Recover();
+        foreach (var replica in replicas.All)
+            around.Shared.Watch(replica.Assignment);
+    }
+
     private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership)
     {
         var lease = around.Lease;
@@ -185,7 +208,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             await dispatcher.AnnounceNodeStopAsync(process.Announce(stop), cancellationToken: limit);
         return new OrderlyStop(_standby, replicas, lease, AnnounceAsync, options.Time, logger)
         {
-            LeaveBalancers = http.BeginShutdown,
+            LeaveBalancers = http.BeginShutdown, Serving = _serving,
         };
     }
 
@@ -230,6 +253,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             loggers.CreateLogger<AgentNode>())
         {
             Sockets = docker.Sockets,
+            Shared = new ReplicaMounts(
+                Path.Combine(options.RunDirectory, "nfs", "mounts"), _nfs = new NfsLinks(dataPlane), options.Time),
             Lease = lease,
             Time = options.Time,
             KeepLog = (replica, directory) => logs.Keep(ReplicaLog.Of(replica, directory)),
@@ -292,7 +317,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Registry = registry,
             Engine = engine,
             Paths = around.Paths, Unnamed = around.Unnamed,
-            Standby = _standby,
+            Standby = _standby, Serving = _serving,
             Data = data, Sleepers = _sleep, Loops = _loops.Supervisor,
             Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),

@@ -3,6 +3,7 @@ using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Nfs;
 using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Model;
@@ -26,6 +27,9 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     private readonly GuestList _guests = new();
     private readonly KeptNetworks _kept;
     private readonly SemaphoreSlim _planning = new(1, 1);
+
+    // The networks for NFS that this node has needed, by their ids.
+    private readonly HashSet<string> _nfs = [];
 
     /// <summary>Creates the data plane. It saves the assignments in the file <paramref name="path"/>. Other nodes send
     /// the traffic of containers to the address <paramref name="underlay"/> of this node.</summary>
@@ -96,7 +100,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// <summary>Returns the paths to the other nodes that are not lost.</summary>
     public IEnumerable<PeerPath> FindPeerPaths() => PeerPath.To(
         _assigned.Peers.Where(peer => peer.Number != NodeNumber && !peer.Lost), _assigned.Endpoints,
-        [.. Networks.Networks.Select(each => each.Network).Where(network => !network.IsLocal)], _assigned.AllInTunnel);
+        [.. Networks.Networks.Select(each => each.Network).Where(n => !n.IsLocal && !NfsNetworks.IsOne(n.Id))],
+        _assigned.AllInTunnel);
 
     /// <summary>Restores the networks and endpoints that were saved before the agent restarted.</summary>
     public async Task RecoverAsync(IEnumerable<(Assignment Replica, Attachment Attachment)> replicas)
@@ -107,6 +112,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
             Put(replica, attachment, isStarting: false);
             await _innerRoutes.ServeAsync(replica.Stack, attachment);
         }
+        _nfs.UnionWith(Networks.Attachments.SelectMany(each => each.Addresses.Keys).Where(NfsNetworks.IsOne));
         (NodeNumber, var kept) = _kept.Load();
         foreach (var assignments in kept)
             _assigned.Merge(assignments);
@@ -174,6 +180,22 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         try
         {
             await EnsureAsync(Plan(relay), cancellationToken);
+        }
+        finally
+        {
+            _planning.Release();
+        }
+    }
+
+    /// <summary>Adds a network for NFS. Most nodes never need one, so it is in the plan only from now on.</summary>
+    public async Task UseNfsAsync(bool isEncrypted, CancellationToken cancellationToken)
+    {
+        await _planning.WaitAsync(cancellationToken);
+        try
+        {
+            var id = NfsNetworks.IdOf(isEncrypted);
+            if (_nfs.Add(id) || Networks.Networks.All(each => each.Network.Id != id))
+                await EnsureAsync(Plan(), cancellationToken);
         }
         finally
         {
@@ -339,7 +361,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         {
             Mtu = Mtu, FullTunnel = FullTunnel with { Relay = relay ?? Networks.Relay },
         };
-        var shared = WithoutHarmful(NetworkPlanner.NetworksOf(_assigned, node));
+        var shared = WithoutHarmful(
+            [.. NetworkPlanner.NetworksOf(_assigned, node), .. NetworkPlanner.NfsNetworksOf(_assigned, node, _nfs)]);
         ClusterNetwork[] all = [.. shared, .. BridgesBeside(shared)];
         var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), all, Servers(), BridgeSubnet);
         return NetworkPlanner.Plan(_assigned, node, own is null ? all : [.. all, own]);

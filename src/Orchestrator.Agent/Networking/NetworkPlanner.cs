@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Nfs;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -26,6 +27,15 @@ internal static class NetworkPlanner
                 .Where(n => Addressing.PartOf(n, node.Number) is not null && (!n.Encrypted || node.HasTunnel)),
         ];
     }
+
+    /// <summary>Lists the networks for NFS with these ids, as far as this node can use them.</summary>
+    public static IEnumerable<ClusterNetwork> NfsNetworksOf(
+        AssignedNetworks assigned, PlannedNode node, IReadOnlySet<string> ids) =>
+        from isEncrypted in (bool[])[false, true]
+        where ids.Contains(NfsNetworks.IdOf(isEncrypted)) && node.Number > 0
+        let network = NfsNetworks.Plan(isEncrypted, assigned.Peers.Select(peer => peer.Number).Append(node.Number))
+        where node.HasTunnel || !(isEncrypted || assigned.AllInTunnel)
+        select network with { Encrypted = isEncrypted || assigned.AllInTunnel };
 
     /// <summary>
     /// Lists the virtual IPs that users chose in a compose file and that are in the address range of containers. No

@@ -1,3 +1,4 @@
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
@@ -80,13 +81,6 @@ public static class ContainerSetup
         return image.VolumesBeside(mounted).Union(spec.UnnamedVolumes.Except(mounted), StringComparer.Ordinal).Select(path => new MountSpec { Type = MountType.Volume, Target = path });
     }
 
-    private static VolumeMount Volume(string? name, Assignment replica, MountSpec mount) => new(name, mount.Target, mount.ReadOnly, mount.Subpath)
-    {
-        Source = mount.DriverOptions.Count > 0 ? VolumeSource.Of(mount.DriverOptions) : null,
-        OfCluster = name is not null,
-        Found = name is not null && replica.FoundVolumes.TryGetValue(name, out var arrival) ? new FoundVolume(arrival) : null,
-        IsLeftEmpty = mount.NoCopy,
-        // An external volume may have its standby from another stack.
-        InPool = mount.Standby is not null ? true : mount.External ? null : false,
-    };
+    private static VolumeMount Volume(string? name, Assignment replica, MountSpec mount) =>
+        ContainerVolumes.Of(name, mount, name is null ? null : replica.FoundVolumes.GetValueOrDefault(name));
 }

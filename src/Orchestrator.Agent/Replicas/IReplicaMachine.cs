@@ -90,6 +90,9 @@ internal interface IReplicaMachine
     /// <summary>Returns the single files and anonymous volumes that an ended container may have written to.</summary>
     IEnumerable<string> FindChangedFiles(Assignment replica) => [];
 
+    /// <inheritdoc cref="Nfs.ReplicaMounts.UnmountAsync"/>
+    Task UnmountAsync(string replicaId) => Task.CompletedTask;
+
     /// <summary>Frees all resources of an ended replica except its record and its log.</summary>
     Task ReleaseAsync(Assignment replica);
 

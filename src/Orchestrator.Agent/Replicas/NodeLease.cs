@@ -150,12 +150,19 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
         long fromMs;
         lock (_lock)
             fromMs = _extendedMs.Count == 0 || !replica.Spec.HasStandby() ? 0
-                : replica.Spec.Container.Mounts.Where(mount => mount.Standby is not null)
+                : replica.Spec.Container.Mounts.Where(StandbySpecs.FollowsStandby)
                     .Min(mount => _extendedMs.GetValueOrDefault(VolumeNames.Of(replica.Stack, mount) ?? ""));
         if (fromMs == 0 || nowMs() - fromMs >= StableIdentity.FenceAfterMs(replica.Spec))
             return false;
         RenewOne(replica.ReplicaId, fromMs);
         return true;
+    }
+
+    /// <summary>Returns the start of the lease for the server of a shared volume, or 0 if it must not serve.</summary>
+    public long FindStartFor(string volume)
+    {
+        lock (_lock)
+            return Pauses.Last is not null ? 0 : Math.Max(_admittedMs, _extendedMs.GetValueOrDefault(volume));
     }
 
     /// <summary>Lets no replica with a standby start any more, because the machine shuts down.</summary>

@@ -72,6 +72,9 @@ internal sealed partial class ReplicaRunner : IDisposable
     /// <summary>True if the cluster no longer has a record of the replica.</summary>
     public bool IsForgotten => _goal == ReplicaGoal.Remove;
 
+    /// <summary>True if the replica runs, and has no reason to stop.</summary>
+    public bool GoesOn => Observed.State == ReplicaState.Running && _goal == ReplicaGoal.Run && !MustEnd;
+
     /// <summary>True if a process of the replica may write to its volumes, or will start soon.</summary>
     public bool MayWrite => Container switch
     {
@@ -411,6 +414,8 @@ internal sealed partial class ReplicaRunner : IDisposable
         // If a sidecar shares its owner's processes, the kernel kills it before that one has ended.
         if (EndOfOwner is { } owner && Container?.Record.Exit?.Signal == Signals.Kill && !MustEnd)
             await Task.WhenAny(owner, Task.Delay(s_ownerEnd, _time));
+        if (Assignment.SharedVolumes.Count > 0)
+            await _machine.UnmountAsync(Id);
         Finish();
     }
 

@@ -5,12 +5,14 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.Nfs;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Local.Health;
@@ -56,6 +58,8 @@ internal sealed class ReplicaSurroundings(
 
     public required ServiceSockets Sockets { private get; init; }
 
+    public required ReplicaMounts Shared { get; init; }
+
     public ReplicaEvents Events { get; } = new();
 
     /// <summary>The hostname of this node.</summary>
@@ -93,7 +97,9 @@ internal sealed class ReplicaSurroundings(
         foreach (var stray in Engine.Containers.Where(c => !known.Contains(c.Id) && !isOthers(c.Id)).ToList())
             await Engine.RemoveAsync(stray);
         foreach (var stray in Networks.Attachments.Select(a => a.ContainerId).ToList())
-            if (!known.Contains(stray) && !isOthers(stray))
+            if (NfsLinks.ReplicaOf(stray) is { } client)
+                await (known.Contains(client) ? Task.CompletedTask : Shared.RemoveAsync(client));
+            else if (!known.Contains(stray) && !isOthers(stray) && !NfsLinks.IsServer(stray))
                 await Networks.DetachAsync(stray);
         Engine.Users.ReleaseOthers(id => known.Contains(id) || isOthers(id));
         // Begin with the newest replica. If several replicas of a slot, such as "web.1", have volumes, the slot keeps
@@ -240,12 +246,20 @@ internal sealed class ReplicaSurroundings(
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
         var options = joined is null ? ContainerSetup.Of(replica, image, attachment, files)
             : ContainerSetup.Of(InNetworkOf(joined.Assignment, replica), image, AttachmentOf(joined), files);
-        options = options with { SecretVariables = variables };
+        await Shared.MountAsync(replica, report, cancellationToken);
+        var mounts = options.Mounts.Select(mount => Reach(replica, mount)).ToList();
+        options = options with { SecretVariables = variables, Mounts = mounts };
         await AwaitFilesAsync(replica, cancellationToken);
         using var turn = await TakeTurnAsync(cancellationToken);
         await Task.Run(() => Create(replica, Owners.Join(replica, owners, options)), cancellationToken);
         return attachment;
     }
+
+    private ContainerMount Reach(Assignment replica, ContainerMount mount) =>
+        mount is VolumeMount { Name: { } name } volume && replica.SharedVolumes.Any(client => client.Volume == name)
+            ? volume with { MountedAt = Shared.PathOf(replica.ReplicaId, name) } : mount;
+
+    public Task UnmountAsync(string replicaId) => Shared.UnmountAsync(replicaId);
 
     // A node reports the end of a replica before it has put the files aside.
     private async Task AwaitFilesAsync(Assignment replica, CancellationToken cancellationToken)
@@ -419,6 +433,7 @@ internal sealed class ReplicaSurroundings(
             await Engine.ReleaseAsync(container, keepsFiles: replica.Ending?.KeepsFiles == true);
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
+        await Shared.RemoveAsync(replica.ReplicaId);
         Engine.Users.Release(replica.ReplicaId);
         Secrets.Remove(replica.ReplicaId);
         Sockets.Remove(replica.ReplicaId);

@@ -89,6 +89,12 @@ internal sealed class ReplicaTable
             ];
     }
 
+    public ReplicaRunner? FindRunner(string replicaId)
+    {
+        lock (_lock)
+            return _runners.GetValueOrDefault(replicaId);
+    }
+
     public bool Holds(string replicaId)
     {
         lock (_lock)

@@ -2,12 +2,14 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Images;
 using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.Nfs;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Sleeping;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Nfs;
 using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Model;
@@ -33,6 +35,8 @@ internal sealed class SessionNode(
     public required UnwrittenVolumes Unnamed { get; init; }
 
     public required StandbyNode Standby { get; init; }
+
+    public required ServingNode Serving { get; init; }
 
     public required NodeData Data { get; init; }
 
@@ -61,7 +65,7 @@ internal sealed class SessionNode(
     public IEnumerable<string> Troubles =>
     [
         .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
-        .. Firewall.Troubles, .. Loops.Troubles,
+        .. Firewall.Troubles, .. Loops.Troubles, .. Serving.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];
@@ -86,6 +90,7 @@ internal sealed class SessionNode(
         register.Description.WakesServices = true;
         (register.Description.LimitsEgress, register.Description.ChangesEgress) = (true, true);
         register.Description.AttachesRuns = true;
+        register.Description.HasNfs = NfsSupport.IsHere();
         (register.Description.ImagePort, register.Description.TriesPeers) = (options.ImagePort, true);
         Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
@@ -139,7 +144,10 @@ internal sealed class SessionNode(
     public Task<bool> ApplyAsync(IReadOnlyList<Assignments> all, CancellationToken cancellationToken)
     {
         foreach (var assignments in all)
+        {
             Registry.Apply(assignments);
+            Serving.Apply(assignments);
+        }
         return Sleepers.FollowAsync(all, () => dataPlane.ApplyAsync(all, cancellationToken));
     }
 

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Nfs;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Execution;
 using Orchestrator.Linux;
@@ -17,10 +18,12 @@ internal sealed class OrderlyStop(
 {
     // The servers get time for an election. The whole stop fits into the time that the unit of systemd allows.
     private const long AnnounceMs = 5000, OrderMs = 3000, QuietMs = 5000, WholeMs = 100_000, PollMs = 100;
-    private const long LeaderlessMs = 8000, ReportMs = 300;
+    private const long LeaderlessMs = 8000, ReportMs = 300, HandoverMs = 30_000;
 
     /// <summary>Tells load balancers to avoid this node, and returns the time that they need to notice it.</summary>
     public Func<TimeSpan> LeaveBalancers { private get; init; } = () => TimeSpan.Zero;
+
+    public ServingNode? Serving { private get; init; }
 
     private IEnumerable<ReplicaRunner> Writers =>
         replicas.All.Where(replica => replica.Assignment.Spec.HasStandby() && replica.MayWrite);
@@ -69,6 +72,8 @@ internal sealed class OrderlyStop(
         foreach (var writer in Writers.Where(writer => writer.Assignment.Desired == DesiredState.DesiredRunning))
             writer.Fence();
         await UntilAsync(() => !Writers.Any(), endMs);
+        if (Serving is not null)
+            await EndServingAsync(Serving, isAnnounced, endMs);
         var stoppedMs = time.NowMs();
         await UntilAsync(() => standby.Owned.All(group => group.IsSent(stoppedMs) || IsQuiet(group, stoppedMs)), endMs);
         if (standby.Owned.FirstOrDefault(group => !group.IsSent(stoppedMs)) is { } unsent)
@@ -78,6 +83,17 @@ internal sealed class OrderlyStop(
         }
         await UntilAsync(() => !isAnnounced || standby.Owned.Count == 0, Math.Min(endMs, time.NowMs() + QuietMs));
         return true;
+    }
+
+    // A server ends by itself when the leader has stopped its clients for the handover. Otherwise they wait for the
+    // reboot, and their later writes cannot be missing on the standby.
+    private async Task EndServingAsync(ServingNode serving, bool isAnnounced, long endMs)
+    {
+        var names = standby.Owned.SelectMany(group => group.Names).ToList();
+        await UntilAsync(
+            () => !isAnnounced || !names.Exists(serving.Serves), Math.Min(endMs, time.NowMs() + HandoverMs));
+        serving.Close(names);
+        await UntilAsync(() => !names.Exists(serving.Serves), endMs);
     }
 
     private bool IsQuiet(OwnedGroup group, long stoppedMs) =>

@@ -129,7 +129,8 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
 
     private string? FindUser(CopyRequest request) => !request.Unused ? null
         : Names.SelectMany(name => VolumeUsers.Of(Parts.Engine, name))
-            .Select(user => $"container {user.Id} still uses the volume").FirstOrDefault();
+            .Select(user => $"container {user.Id} still uses the volume").FirstOrDefault()
+            ?? (Names.All(Parts.Engine.Served.AwaitEnd) ? null : "the volume is still served to replicas");
 
     private string? ParentOf(KnownSnapshots volume) =>
         volume.Snapshots.LastOrDefault(snapshot => Parts.Snapshots.Has(volume.Name, snapshot));

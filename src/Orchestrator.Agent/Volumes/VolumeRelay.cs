@@ -398,6 +398,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
 
     private void RefuseUsed(string name)
     {
+        if (!engine.Served.AwaitEnd(name))
+            throw new ContainerException($"volume {name} is still served to replicas");
         var users = VolumeUsers.Of(engine, name).Select(c => c.Id).ToList();
         if (users.Count > 0)
             throw new ContainerException($"volume {name} is in use by {string.Join(", ", users)}");

@@ -16,6 +16,8 @@ internal static class InstallScript
         echo "$3  $1" | sha256sum -c >/dev/null 2>&1 || stop "the packages were cut on their way"; };
         room() { free=$(($(stat -f -c "%a*%S" $1)/1048576));
         [ $free -ge 200 ] || stop "$1 has $free MiB of free space, but the programs need 200 MiB"; };
+        lacks_nfs() { m=/lib/modules/$(uname -r); [ -f $m/modules.dep ] &&
+        ! grep -qs /nfsd.ko $m/modules.dep $m/modules.builtin; };
         """;
 
     // A new machine may be installing its own updates. Without package lists, apt would skip recommended packages.
@@ -24,13 +26,15 @@ internal static class InstallScript
         get() { apt-get -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "$@" >log 2>&1; };
         apt-cache show btrfs-progs >/dev/null 2>&1 || get update || true;
         get install ./1.deb ./2.deb || { get update || true; get install ./1.deb ./2.deb; } ||
-        { tail -n 8 log >&2; fail "apt-get cannot install the packages"; }
+        { tail -n 8 log >&2; fail "apt-get cannot install the packages"; };
+        if lacks_nfs; then get install --no-install-recommends linux-modules-extra-$(uname -r) || true; fi
         """;
 
     // A machine that has all libraries needs no repository, so one that does not answer is skipped.
     private const string Dnf = """
         room /usr; dnf -y --setopt="*.skip_if_unavailable=True" install ./1.rpm ./2.rpm >log 2>&1 ||
-        { tail -n 8 log >&2; fail "dnf cannot install the packages"; }
+        { tail -n 8 log >&2; fail "dnf cannot install the packages"; };
+        if lacks_nfs; then dnf -y install kernel-modules-$(uname -r) >log 2>&1 || true; fi
         """;
 
     // The archive is not stored, because gzip has its own checksum.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Engine.Nfs;
 using Orchestrator.Engine.Stats;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Execution;
@@ -36,6 +37,8 @@ public sealed class ContainerEngine : IDisposable
     }
 
     public VolumeStore Volumes { get; }
+
+    public ServedVolumes Served { get; } = new ServedVolumes();
 
     public UserNamespaces Users { get; }
 

@@ -39,6 +39,7 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
         {
             BindMount bind =>
                 Bind(target, BindSource(bind), mount.ReadOnly, bind.Propagation) with { Owners = bind.Owners },
+            VolumeMount { MountedAt: { } directory } volume => Part(directory, volume, target),
             VolumeMount volume => Volume(volume, target),
             TemporaryMount temporary => new PlannedMount(target, "tmpfs", "tmpfs", TmpfsOptions(temporary)),
             _ => throw new InvalidOperationException($"no such kind of mount: {mount}"),
@@ -82,6 +83,11 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
         if (!mount.ReadOnly)
             WritableVolumes.Add(name);
         Provide(name, mount, target);
+        return Part(name, mount, target);
+    }
+
+    private PlannedMount Part(string name, VolumeMount mount, string target)
+    {
         var planned = Bind(target, volumes.PathOf(name), mount.ReadOnly);
         if (mount.Subpath.Length == 0)
             return planned;

@@ -23,7 +23,7 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
         if (changed.Count == 0)
             return last;
         // A snapshot keeps the blocks that the service overwrites, so it could take the last room.
-        if (Writers.Count > 0)
+        if (Writers.Count > 0 || volumes.Any(engine.Served.Has))
             engine.Volumes.Pool.CheckRoom();
         Taking?.Invoke();
         return (changed is [var only] ? await TryAsync(name => Task.FromResult(TakeRunning(name, only))) : null)
@@ -75,6 +75,7 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
         using (var frozen = new FrozenContainers(engine, engine.Volumes.NewFreezeRecord()) { IsBrief = true })
         {
             await frozen.FreezeAsync(Writers, cancellation);
+            using var paused = await engine.Served.PauseAsync(volumes, FreezeTimeouts.Keeper, cancellation);
             taking = Task.Run(() => Take(name, volumes), CancellationToken.None);
             stoodStill = await Task.WhenAny(taking, Task.Delay(FreezeTimeouts.Snapshot, cancellation)) == taking
                 && Writers.TrueForAll(frozen.StandsStill);

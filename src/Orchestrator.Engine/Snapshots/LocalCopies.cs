@@ -33,8 +33,9 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
 
     private string Names => string.Join(", ", orders.Select(order => order.Name));
 
-    private List<Container> Writers =>
-        [.. _copies.Where(copy => copy.IsLive).SelectMany(copy => VolumeUsers.Writers(engine, copy.Name)).Distinct()];
+    private IEnumerable<string> Live => _copies.Where(copy => copy.IsLive).Select(copy => copy.Name);
+
+    private List<Container> Writers => [.. Live.SelectMany(name => VolumeUsers.Writers(engine, name)).Distinct()];
 
     /// <summary>Makes the copies, and keeps them as arrivals.</summary>
     /// <exception cref="ContainerException">Room is short, or the data changes too fast.</exception>
@@ -80,7 +81,8 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
     {
         if (!IsBrief)
             Volumes.CheckSpareRoom(what, needed);
-        else if (Moment is not null || orders.Any(order => VolumeUsers.Of(engine, order.Name).Any()))
+        else if (Moment is not null
+            || orders.Any(order => VolumeUsers.Of(engine, order.Name).Any() || engine.Served.Has(order.Name)))
             needed.CheckFits(what, Volumes.MakeRoomFor(needed), WayWithoutCopy);
         else
             // Unused volumes can be read in place after a refusal, so their copy is not worth a full disk.
@@ -132,6 +134,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         try
         {
             using var frozen = new FrozenContainers(engine, Volumes.NewFreezeRecord());
+            using var paused = await engine.Served.PauseAsync(Live, FreezeTimeouts.Keeper, limit.Token);
             Task<bool>? areOthersPaused = null;
             do
             {

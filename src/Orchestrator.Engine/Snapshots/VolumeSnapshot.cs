@@ -16,7 +16,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     /// <summary>The time for which the containers were frozen.</summary>
     public TimeSpan Frozen { get; private set; }
 
-    private bool HasWriters => VolumeUsers.Writers(engine, name).Any();
+    private bool HasWriters => VolumeUsers.Writers(engine, name).Any() || engine.Served.Has(name);
 
     /// <summary>Writes the volume as a tar.</summary>
     /// <exception cref="ContainerException">The disk has no room for the copy. Or the last pass takes too long, during

@@ -25,6 +25,10 @@ public sealed record VolumeMount(string? Name, string Target, bool ReadOnly = fa
     /// they are.</summary>
     public bool? InPool { get; init; }
 
+    /// <summary>The directory at which another node's files are mounted already, or null for those of this machine.
+    /// </summary>
+    public string? MountedAt { get; init; }
+
     /// <summary>If true, a new volume stays empty. By default it gets the files that the image has at the same
     /// path.</summary>
     public bool IsLeftEmpty { get; init; }
