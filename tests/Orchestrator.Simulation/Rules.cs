@@ -71,6 +71,8 @@ internal class Rules
     /// <summary>Returns whether a standby extends the owner's lease.</summary>
     public virtual bool TryGrant(LeaseGrants grants, StandbyOrder order) => grants.TryGrant(order);
 
+    public virtual bool HasLease(ServedVolume order) => order.HasLease;
+
     public virtual DataObstacle? WhyNotDelete(ClusterState state, Volume volume, string nodeId) =>
         DataRules.WhyNotDelete(state, volume, nodeId);
 

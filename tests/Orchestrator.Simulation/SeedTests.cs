@@ -84,6 +84,7 @@ public sealed class SeedTests
     [InlineData(42_949_672_950_000)]
     [InlineData(StandbyStory.FirstSeed)]
     [InlineData(LeaseStory.FirstSeed)]
+    [InlineData(SharedStory.FirstSeed)]
     [InlineData(DataStory.FirstSeed)]
     [InlineData(SleepStory.FirstSeed)]
     [InlineData(ChangeStory.FirstSeed)]

@@ -45,6 +45,8 @@ internal sealed class AgentMachine(SimulatedAgent agent) : IReplicaMachine
     {
         await PullAsync(new() { Image = replica.Spec.Container.Image }, cancellationToken);
         await AwaitDiskAsync(cancellationToken);
+        while (!replica.SharedVolumes.All(each => agent.Cluster.Machine(each.NodeId)!.Serves(each, replica.ReplicaId)))
+            await agent.WorkAsync(MomentMs, cancellationToken);
         var volumes = agent.Cluster.KeepsData ? SimulatedPool.AllVolumesOf(replica) : SimulatedPool.VolumesOf(replica);
         Machine.Pool.Provide(replica, volumes, Machine.Name);
         Machine.Pool.Known.UnionWith(SimulatedPool.VolumesOf(replica).Where(replica.FoundVolumes.ContainsKey));

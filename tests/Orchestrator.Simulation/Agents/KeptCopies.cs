@@ -120,5 +120,6 @@ internal sealed class KeptCopies(SimulatedAgent agent)
         && agent.Cluster.Machine(order.PeerId) is { Agent: { IsPaused: false } other } owner
         && other.Copies.OwnedFor(agent.NodeId, order) is not null
         && !(order.Handover > 0 && agent.Cluster.KeepsData && order.Volumes.Any(volume => owner.Uses(volume.Name)))
+        && !(order.Handover > 0 && order.Volumes.Any(volume => owner.Servers.ContainsKey(volume.Name)))
         && order.Volumes.All(volume => owner.Pool.TrySettle(volume.Name, volume.Arrival));
 }

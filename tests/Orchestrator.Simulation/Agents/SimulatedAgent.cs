@@ -69,6 +69,8 @@ internal sealed class SimulatedAgent
 
     public OwnedVolumes Owned => field ??= new OwnedVolumes(this);
 
+    public ServedVolumes Serving => field ??= new ServedVolumes(this);
+
     public KeptFiles Files => field ??= new KeptFiles(this);
 
     public SleepWatch Sleep => field ??= new SleepWatch(_machine.Routes, Reports.Nudge, Time, Logger);
@@ -92,6 +94,8 @@ internal sealed class SimulatedAgent
         _replicas.Resume([.. _machine.Records.Values]);
         _ = _cluster.Rules.FenceAsync(_replicas, Lease, Time);
         _ = Sleep.RunAsync(CancellationToken.None);
+        if (_cluster.SharesVolumes)
+            Serving.Look();
         _ = new SessionLoop(
             _servers, new SimulatedNode(this, _servers), _replicas, _pulls, Reports, Lease, Time,
             new Random(_cluster.Dice.Between(0, int.MaxValue - 1)), Logger).RunAsync(CancellationToken.None);

@@ -61,6 +61,7 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
         {
             agent.Plane.Merge(assignments);
             agent.Kept.Apply(assignments);
+            agent.Serving.Apply(assignments);
         }
         agent.Machine.Routes.Follow(agent.Plane.Endpoints);
         if (!agent.Machine.IsDiskFull)

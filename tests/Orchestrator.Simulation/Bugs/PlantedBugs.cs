@@ -87,6 +87,7 @@ internal static class PlantedBugs
         Plant<FailedUpdateGoesOn, UnreachedSlots>("a failed update goes on", ReleaseStory.FirstSeed + 5),
         Plant<BackOffNotAwaited, BackOff>("back-off does not grow", 8),
         Plant<RoomOverrated, TrueForecasts>("a forecast overrates the room of nodes", LossStory.FirstSeed),
+        Plant<ServerWithoutLease, StandbyVolumes>("a cut-off node serves for ever", SharedStory.FirstSeed + 2),
         Plant<FirstGpuForAll, OwnGpus>("a GPU is reserved twice", SizeStory.FirstSeed),
         Plant<ReliefForgotten, FiniteReliefs>("a relieved node gets replicas back", SizeStory.FirstSeed + 10),
     ];

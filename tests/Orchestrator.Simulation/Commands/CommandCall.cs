@@ -58,7 +58,7 @@ internal sealed class CommandCall(
         var hold = new HoldVolume { Name = volume, NodeId = nodeId, Reason = "is used by a command", Stop = true };
         var release = new Operation { ReleaseVolume = new ReleaseVolume { Name = volume, NodeId = nodeId } };
         var isHeld = Propose([new Operation { HoldVolume = hold }], () => Remember(release));
-        return () => isHeld() && !VolumeNames.Users(State.ReplicasOn(nodeId), volume).Any();
+        return () => isHeld() && !VolumeNames.Users(State, nodeId, volume).Any();
     }
 
     /// <summary>Puts files beside the node's volumes, and returns the name of their arrival.</summary>

@@ -16,7 +16,7 @@ internal sealed class RemoveCommand(string name, string nodeId, bool force) : Vo
         var obstacle = call.Cluster.Rules.WhyNotDelete(call.State, volume, node.Id);
         if (!force && (!isUp || obstacle is not null))
             throw CommandCall.Refusal(obstacle?.ToString() ?? $"{node.Id} is down");
-        if (copy.Held.Length > 0 || VolumeNames.Users(call.State.ReplicasOn(node.Id), name).Any()
+        if (copy.Held.Length > 0 || VolumeNames.Users(call.State, node.Id, name).Any()
             || (isUp && call.Reach(node.Id).Uses(name)))
             throw CommandCall.Refusal("it is used");
         var isWanted = call.State.Services.Values.Any(service =>

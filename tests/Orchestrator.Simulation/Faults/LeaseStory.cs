@@ -22,10 +22,13 @@ internal sealed class LeaseStory(SimulatedCluster cluster, long untilMs)
 
     public void Begin()
     {
-        After(1200, () => cluster.User.Ask(new ApplyStack(StandbyStory.Stack(Dice))));
+        After(1200, () => cluster.User.Ask(
+            new ApplyStack(cluster.SharesVolumes ? SharedStory.Stack(Dice) : StandbyStory.Stack(Dice))));
         After(SettledMs, Disturb);
         if (cluster.LosesOnlyServers)
             return;
+        if (cluster.SharesVolumes)
+            StandbyStory.Disturb(cluster, SettledMs, untilMs);
         if (Dice.Chance(50))
             After(3000, () => cluster.Trouble(untilMs, Dice.Of(2500, 8000)));
         if (Dice.Chance(25))

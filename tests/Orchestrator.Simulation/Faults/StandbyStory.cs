@@ -18,7 +18,12 @@ internal static class StandbyStory
     public static void Begin(SimulatedCluster cluster, long untilMs)
     {
         cluster.Time.After(1200, () => cluster.User.Ask(new ApplyStack(Stack(cluster.Dice))));
-        for (var atMs = cluster.Dice.Between(6000, 12_000); atMs < untilMs; atMs += cluster.Dice.Between(3000, 25_000))
+        Disturb(cluster, cluster.Dice.Between(6000, 12_000), untilMs);
+    }
+
+    public static void Disturb(SimulatedCluster cluster, long fromMs, long untilMs)
+    {
+        for (var atMs = fromMs; atMs < untilMs; atMs += cluster.Dice.Between(3000, 25_000))
             cluster.Time.After(atMs, () => Disturb(cluster, untilMs));
     }
 

@@ -40,6 +40,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new SoleUses(cluster),
         new StandbyVolumes(cluster),
         new ExtendedLeases(cluster),
+        new SharedMounts(cluster),
         new SecretContents(cluster),
         new ImagesFirst(cluster),
         new RegistryImages(cluster),

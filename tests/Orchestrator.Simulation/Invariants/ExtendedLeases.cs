@@ -13,7 +13,8 @@ internal sealed class ExtendedLeases(SimulatedCluster cluster) : Invariant(clust
 
     public override void Started(SimulatedMachine machine, Assignment assignment)
     {
-        if (Cluster.LosesOnlyServers)
+        // The replicas of a shared volume have no lease. Their server has one, which SharedMounts checks.
+        if (Cluster.LosesOnlyServers && !Cluster.SharesVolumes)
             _started.Add(machine.Containers[assignment.ReplicaId]);
     }
 

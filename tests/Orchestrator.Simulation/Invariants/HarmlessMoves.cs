@@ -16,7 +16,8 @@ internal sealed class HarmlessMoves(SimulatedCluster cluster) : Invariant(cluste
     public override void Started(SimulatedMachine machine, Assignment assignment)
     {
         var container = assignment.Spec.Container;
-        var targets = container.Mounts.Where(mount => !mount.ReadOnly && mount.Type != MountType.Tmpfs)
+        var targets = container.Mounts
+            .Where(mount => !mount.ReadOnly && mount.Type != MountType.Tmpfs && !mount.SharedVolume)
             .Select(mount => mount.Target).Concat(container.UnnamedVolumes);
         if (targets.FirstOrDefault() is { } target)
             _written[assignment.ReplicaId] = $"{target} on {machine.Name}";

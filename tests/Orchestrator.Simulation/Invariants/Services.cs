@@ -19,7 +19,7 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
         foreach (var service in state.Services.Values.Where(s => s.Run is null))
             if (service.Removing)
                 yield return $"{service.Id} is still being removed";
-            else if (!service.Spec.HasStandby())
+            else if (!service.Spec.HasStandby() && !HasLostPrimary(state, service))
                 foreach (var wrong in Wrong(state, service))
                     yield return wrong;
     }
@@ -103,6 +103,11 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             ?? all.OrderBy(r => service.Rollout.WithoutTraffic.Contains(r.SpecRevision) ? 0 : 1).Last())
             ?? string.Join(", ", all.Select(LastState.Describe));
     }
+
+    // Such replicas wait for a user, who must choose a copy or a backup.
+    private bool HasLostPrimary(ClusterState state, Service service) => service.Spec.HasSharedVolume()
+        && state.Volumes.Values.Where(volume => volume.Stack == service.Stack).SelectMany(volume => volume.Copies)
+            .Any(copy => !copy.LeftBehind && Cluster.Machine(copy.NodeId) is not { IsOn: true, WasWiped: false });
 
     // The long default of the lease outlasts a run. It costs nothing only if no other node could take the slot.
     private static bool IsHeldWithItsData(ClusterState state, Service service, Replica replica) =>

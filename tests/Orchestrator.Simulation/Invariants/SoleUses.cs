@@ -18,5 +18,6 @@ internal sealed class SoleUses(SimulatedCluster cluster) : Invariant(cluster)
 
     private static bool IsSameSlot(Assignment a, Assignment b) => a.ReplicaId != b.ReplicaId && a.ServiceId == b.ServiceId && a.Slot == b.Slot;
 
-    private static IEnumerable<string> Volumes(Assignment replica) => replica.Spec.Container.Mounts.Where(m => !m.ReadOnly).Select(m => VolumeNames.Of(replica.Stack, m)).OfType<string>();
+    private static IEnumerable<string> Volumes(Assignment replica) => replica.Spec.Container.Mounts
+        .Where(m => !m.ReadOnly && !m.SharedVolume).Select(m => VolumeNames.Of(replica.Stack, m)).OfType<string>();
 }

@@ -14,7 +14,10 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
 {
     private readonly Dictionary<(string Machine, string Volume), long> _writtenMs = [];
 
-    private IEnumerable<(string Machine, string Volume)> Writers =>
+    private IEnumerable<(string Machine, string Volume)> Writers => Containers
+        .Concat(Cluster.Machines.SelectMany(machine => machine.Served, (machine, volume) => (machine.Name, volume)));
+
+    private IEnumerable<(string Machine, string Volume)> Containers =>
         from machine in Cluster.Machines
         from container in machine.Running
         where container.State == ContainerState.Running && !container.IsAbandoned

@@ -165,6 +165,14 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
         agent.Die(orderly: true);
     }
 
+    /// <summary>The servers of shared volumes, by the names of these.</summary>
+    public Dictionary<string, SimulatedNfsServer> Servers { get; } = [];
+
+    public IEnumerable<string> Served => Servers.Where(each => BootMs < each.Value.OpenUntilMs).Select(e => e.Key);
+
+    public bool Serves(VolumeClient client, string replicaId) => Served.Contains(client.Volume)
+        && Servers[client.Volume].Id.Equals(client.Server) && Servers[client.Volume].Clients.Contains(replicaId);
+
     public void PowerOff()
     {
         if (!IsOn)
@@ -174,6 +182,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
         Agent?.Die(orderly: false);
         Agent = null;
         Routes.LosePower();
+        Servers.Clear();
         cluster.Network.Lose(name);
         foreach (var container in Running.ToList())
             container.NoteEnd(new ContainerExit(-1, 0, false, WallMs, "the machine restarted"));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Engine;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Simulation.Machines;
@@ -31,7 +32,7 @@ internal sealed class SimulatedPool
 
     /// <summary>Returns the replica's volumes that have a standby.</summary>
     public static IEnumerable<string> VolumesOf(Assignment replica) =>
-        replica.Spec.Container.Mounts.Where(m => m.Standby is not null).Select(m => VolumeNames.Of(replica.Stack, m)!);
+        replica.Spec.Container.Mounts.Where(StandbySpecs.FollowsStandby).Select(m => VolumeNames.Of(replica.Stack, m)!);
 
     public static IEnumerable<string> AllVolumesOf(Assignment replica) =>
         replica.Spec.Container.Mounts.Select(mount => VolumeNames.Of(replica.Stack, mount)).OfType<string>()

@@ -97,6 +97,8 @@ internal sealed class SimulatedCluster
     /// <summary>Whether nothing fails in this run but the servers, all at once.</summary>
     public bool LosesOnlyServers { get; }
 
+    public bool SharesVolumes => Seed is >= SharedStory.FirstSeed and < DataStory.FirstSeed;
+
     public bool HasSizes => Seed is >= SizeStory.FirstSeed and < LossStory.FirstSeed;
 
     public SimulatedMachine? Machine(string nodeId) => _machines.Find(m => m.Name == nodeId);
@@ -109,7 +111,7 @@ internal sealed class SimulatedCluster
         {
             NanoCpus = Dice.Between(1, 4) * 1_000_000_000L, MemoryBytes = Dice.Between(1, 6) * (1L << 30), Os = "linux", Architecture = "amd64",
             Address = $"192.168.0.{_machines.Count + 1}", KeepsStandbys = HasStandbys,
-            ExtendsLeases = ExtendsLeases,
+            ExtendsLeases = ExtendsLeases, HasNfs = SharesVolumes,
         };
         // The fixed seeds count on this throw.
         Dice.Chance(5);

@@ -11,7 +11,7 @@ internal static class Stories
         (0, 20), (StandbyStory.FirstSeed, 4), (LeaseStory.FirstSeed, 4), (DataStory.FirstSeed, 2),
         (DataStory.FirstSeedWithMoves, 2), (SleepStory.FirstSeed, 4), (ChangeStory.FirstSeed, 8),
         (ReleaseStory.FirstSeed, 3), (ReleaseStory.FirstSeedWithDefaults, 3), (NodeStory.FirstSeed, 4),
-        (MoveStory.FirstSeed, 2), (SizeStory.FirstSeed, 2), (LossStory.FirstSeed, 4),
+        (MoveStory.FirstSeed, 2), (SizeStory.FirstSeed, 2), (LossStory.FirstSeed, 4), (SharedStory.FirstSeed, 2),
     ];
 
     /// <summary>Returns seeds of all stories. The same offset gives the same seeds again.</summary>
