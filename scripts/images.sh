@@ -2,7 +2,7 @@
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
 #   scripts/images.sh NAME...
 # Names: busybox debian flask nginx redis python postgres tutorial guest storage server worker dnf guarded trixie
-#        patroni postgres17 wordpress mariadb prometheus recipes
+#        patroni postgres17 wordpress mariadb prometheus recipes webdav
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -55,6 +55,8 @@ make_redis() {
   ln -s redis-check-rdb "$tree/usr/bin/redis-server"
   pack "$tree" "$1"
 }
+
+make_webdav() { pack "$(borrow /usr/sbin/nginx /usr/bin/flock)" "$1"; }
 
 make_python() {
   local tree python modules=(flask werkzeug jinja2 markupsafe itsdangerous click redis packaging)

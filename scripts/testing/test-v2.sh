@@ -9,6 +9,7 @@
 #     power                 a server whose machine loses its power (tests/cgroup-v2/power)
 #     standby               a standby and an owner of a volume that lose their power (tests/cgroup-v2/standby.sh)
 #     reboots               three workers with systemd that reboot under requests (tests/cgroup-v2/reboots.sh)
+#     shared                uploads in a shared volume of three workers that reboot and fail (tests/cgroup-v2/shared.sh)
 #     storage               NFS, SMB, AppArmor and the memory of all containers (tests/cgroup-v2/storage)
 #     isolation             tests of isolation and egress (tests/cgroup-v2/isolation); SANDBOX=1 adds gVisor
 #     small                 MINUTES=20 of deploys on a machine with 512 MB (tests/cgroup-v2/small)
@@ -248,19 +249,21 @@ standby() {
   count standby
 }
 
-reboots() {
-  scripts/setup.sh test
-  prepare_systemd guest reboots
+# Three workers with systemd, whose server and clients run here.
+with_workers() { # SCRIPT
+  prepare_systemd guest worker
   cp tests/cgroup-v2/worker-uplink.service "$work/disk/etc/systemd/system/uplink.service"
   make_disk .cache/images/guest.tar
   pack
-  ORC_BIN=$(realpath "$bin") tests/cgroup-v2/reboots.sh \
+  ORC_BIN=$(realpath "$bin") "tests/cgroup-v2/$1.sh" \
     "$kernel"/boot/vmlinuz-* "$work/initrd" "$work/disk.img" "$speed" >"$work/lines" 2>&1 || true
-  count reboots
+  count "$1"
 }
+reboots() { scripts/setup.sh test && with_workers reboots; }
+shared() { scripts/setup.sh test peers && scripts/images.sh webdav && with_workers shared; }
 
 # The parts run in turn, because each emulated machine keeps two processors busy.
-[ $# -gt 0 ] || set -- bookworm runtime cluster paused power standby reboots storage isolation
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused power standby reboots shared storage isolation
 for part in "$@"; do
   began=$SECONDS
   $part
