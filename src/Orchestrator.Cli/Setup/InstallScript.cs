@@ -9,6 +9,7 @@ namespace Orchestrator.Cli.Setup;
 /// </summary>
 internal static class InstallScript
 {
+    // A machine without any module, such as a container, would gain nothing from the package with NFS.
     private const string Begin = """
         set -e; fail() { echo "orcd: $1" >&2; exit 1; }; stop() { fail "$1; nothing was installed"; };
         d=$(mktemp -d) || stop "no temporary directory can be made"; trap "rm -rf $d" EXIT; chmod 755 $d; cd $d;
@@ -16,8 +17,7 @@ internal static class InstallScript
         echo "$3  $1" | sha256sum -c >/dev/null 2>&1 || stop "the packages were cut on their way"; };
         room() { free=$(($(stat -f -c "%a*%S" $1)/1048576));
         [ $free -ge 200 ] || stop "$1 has $free MiB of free space, but the programs need 200 MiB"; };
-        lacks_nfs() { m=/lib/modules/$(uname -r); [ -f $m/modules.dep ] &&
-        ! grep -qs /nfsd.ko $m/modules.dep $m/modules.builtin; };
+        has() { modinfo $1 >/dev/null 2>&1; }; lacks_nfs() { has nfsd && return 1; has overlay; };
         """;
 
     // A new machine may be installing its own updates. Without package lists, apt would skip recommended packages.

@@ -47,6 +47,20 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(Proof));
     }
 
+    [Theory]
+    [InlineData("Debian", "[ $1 = overlay ]", "linux-modules-extra-")]
+    [InlineData("Rpm", "[ $1 = overlay ]", "kernel-modules-")]
+    [InlineData("Debian", "true", "./2.deb")]
+    [InlineData("Debian", "false", "./2.deb")]
+    public async Task The_modules_of_nfs_are_added_if_only_they_are_missing(string kind, string modinfo, string last)
+    {
+        WriteProgram("modinfo", modinfo);
+        foreach (var name in new[] { "apt-get", "dnf" })
+            WriteProgram(name, "echo $@ >$PROOF");
+        (await InstallAsync(kind)).Succeeded();
+        Assert.StartsWith(last, File.ReadAllText(Proof).Split(' ')[^1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Programs_without_room_are_not_installed()
     {
