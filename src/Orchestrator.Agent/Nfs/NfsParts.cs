@@ -5,7 +5,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Nfs;
 
-/// <summary>What the NFS servers of this node need from the agent.</summary>
+/// <summary>Holds the parts of the agent that the NFS servers of this node use.</summary>
 /// <param name="Directory">Has a folder for each server, and does not outlive a reboot.</param>
 internal sealed record NfsParts(
     string Directory, string Hostname, ContainerEngine Engine, NfsLinks Links, TimeProvider Time, ILogger Logger)

@@ -28,7 +28,7 @@ internal sealed class VolumeServing(NfsParts parts, ServedVolume first)
 
     private string Folder => Path.Combine(parts.Directory, Id);
 
-    /// <summary>Returns the servers that an earlier agent has left, also those whose start it did not finish.</summary>
+    /// <summary>Returns the servers from before a restart of the agent, also half-started ones.</summary>
     public static IEnumerable<VolumeServing> Recover(NfsParts parts) =>
         from folder in Directory.Exists(parts.Directory) ? Directory.GetDirectories(parts.Directory) : []
         where File.Exists(Path.Combine(folder, OrderFile))

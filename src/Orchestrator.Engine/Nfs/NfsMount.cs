@@ -6,7 +6,7 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Nfs;
 
-/// <summary>One container's mount of an <see cref="NfsServer"/>. It is made in a network namespace of its own, so the
+/// <summary>Mounts an <see cref="NfsServer"/> for one container. The mount has its own network namespace, so the
 /// container cannot talk to the server, and its calls can be aborted without harm to other containers.</summary>
 public sealed record NfsMount(string Target, string Netns, IPEndPoint Server)
 {

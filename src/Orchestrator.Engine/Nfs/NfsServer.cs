@@ -48,7 +48,7 @@ public sealed class NfsServer(string directory, string netns, int port) : IDispo
         return Namespaces.WithOwnMounts(Listen);
     });
 
-    /// <summary>Takes over a server that an earlier agent has started.</summary>
+    /// <summary>Takes over a server that has outlived a restart of the agent.</summary>
     public void Resume() => Track([]);
 
     /// <summary>Lets only the clients of these nodes reach the server.</summary>
