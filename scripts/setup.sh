@@ -10,7 +10,7 @@ declare -A packages=(
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
     chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs e2fsprogs jq mmdebstrap
-    rpm createrepo-c apt-utils gnupg gpgv sqv wget openssh-client restic"
+    rpm createrepo-c apt-utils gnupg gpgv sqv wget openssh-client restic rsyslog socat"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [lint]="shellcheck"

@@ -60,7 +60,7 @@ as_before orc cluster restore shop --preview old --at "$before"
   wrong "the copy or production has other rows"
 ! orc preview ls -o json | grep -q /tcp || wrong "the copy has a port"
 token=$(orc token create ci --role shop=deployer+logs+shell 2>/dev/null)
-as_deployer() { laptop env ORC_CONTEXT= ORC_SERVERS=10.99.0.1 "ORC_API_TOKEN=$token" "$ORC_BIN/orc" "$@" </dev/null; }
+as_deployer() { with_token "$token" "$@" </dev/null; }
 must as_deployer exec shop/db true
 for words in 'exec shop.old/db true' 'logs shop.old/db' 'preview password shop.old'; do
   read -ra command <<<"$words"

@@ -33,6 +33,8 @@ orc() {
   done
   return $code
 }
+# with_token TOKEN ARGUMENTS... runs orc with the rights of a token. It keeps the standard input.
+with_token() { laptop env ORC_CONTEXT= ORC_SERVERS=10.99.0.1 "ORC_API_TOKEN=$1" timeout 100 "$ORC_BIN/orc" "${@:2}"; }
 right() { echo "right  $name: $*"; exit 0; }
 wrong() { echo "WRONG  $name: $*"; exit 1; }
 missing() { echo "-      $name: not tried, $*"; exit 77; }

@@ -44,6 +44,8 @@ public static class StackValidation
     {
         { AutoUpdate.Rehearse: true } => "rehearse in x-orc-update",
         { Container.Log.Discards: true } => "the log driver none",
+        { Container.Log.Driver: { Length: > 0 } driver } => $"the log driver {driver}",
+        _ when service.Http.Any(route => route.Options?.ErrorPage is not null) => "error_page in x-orc-http",
         { Container.HasUmask: true } => "umask",
         _ when service.HasSharedVolume() => "x-orc-shared on a volume",
         { Container: { } container } when GpuAsks.NeedsEighthLevel(container) => "this way to ask for GPUs",

@@ -62,12 +62,12 @@ public sealed class SpecFieldTests
         RestartPolicy: condition delay_ms max_attempts window_ms is_unwritten
         HttpRoute: path port certificate ordered options options_port
         RouteOptions: match allow rate_limit redirect cors max_body_bytes basic_auth forward_auth strip_prefix rewrite
-        RouteOptions: add_prefix request_headers response_headers hsts compress sticky scheme backend_tls
+        RouteOptions: add_prefix request_headers response_headers hsts compress sticky scheme backend_tls error_page
         RateLimit: requests per_ms burst
         Replacement: pattern to
         RouteRedirect: url permanent
         CorsPolicy: origins methods headers expose credentials max_age_ms
-        RouteSecret: name
+        RouteSecret: name is_config
         BasicAuth: users realm user_header keep_header
         ForwardAuth: copy_headers
         HstsPolicy: max_age_ms subdomains preload
@@ -93,6 +93,8 @@ public sealed class SpecFieldTests
         HttpRoute.host host:eu.example.com service 'http':[{'host':'eu.example.com','path':'/login'}]
         HttpRoute.host host:*.example.org service 'http':[{'host':'*.example.org'}]
         HttpRoute.certificate_version certificate:v1 service 'http':[{'certificateVersion':'v1'}]
+        LogOptions.driver path:/dev/log container 'log':{'driver':'syslog'}
+        LogOptions.driver_options url:a container 'log':{'driver':'syslog','driverOptions':{'syslog-address':'udp://a'}}
         RouteSecret.version secret:v1 service 'http':[{'options':{'basicAuth':{'users':{'version':'v1'}}}}]
         ForwardAuth.url url:localhost service 'http':[{'options':{'forwardAuth':{'url':'http://localhost:9'}}}]
         ContainerSpec.privileged privileged container 'privileged':true

@@ -54,6 +54,7 @@ public sealed class PreviewFieldTests
         limited Ulimit: name
         kept Ulimit: soft hard
         kept LogOptions: max_size_bytes max_files discards
+        replaced LogOptions: driver driver_options
         kept Resources: nano_cpus memory_bytes pids memory_swap_bytes memory_reservation_bytes cpuset_cpus cpuset_mems
         limited Resources: cpu_shares blkio_weight generic
         searched MountSpec: target
@@ -90,7 +91,7 @@ public sealed class PreviewFieldTests
         replaced HttpRoute: host
         kept HttpRoute: path port options_port
         limited HttpRoute: certificate certificate_version ordered
-        kept RouteOptions: match allow max_body_bytes strip_prefix compress scheme
+        kept RouteOptions: match allow max_body_bytes strip_prefix compress scheme error_page
         searched RouteOptions: add_prefix
         rewritten RouteOptions: request_headers response_headers
         replaced RouteOptions: basic_auth
@@ -103,7 +104,7 @@ public sealed class PreviewFieldTests
         kept HstsPolicy: max_age_ms subdomains preload
         kept StickyCookie: name max_age_ms same_site
         kept BackendTls: name
-        kept RouteSecret: name version
+        kept RouteSecret: name version is_config
         """;
 
     private static readonly Dictionary<string, string> Treatments = (

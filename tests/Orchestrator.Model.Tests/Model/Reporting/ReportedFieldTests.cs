@@ -21,6 +21,8 @@ public sealed class ReportedFieldTests
     private const string OfGuardedStreams = """
         EngineCallEnd.detail ExecOutput.error ExecStart.command ExecStart.environment ExecStart.replica ExecStart.user
         ExecStart.working_dir LogLine.error LogLine.replica_id LogLine.replica_name VolumePass.removed
+        LoggedRequest.client LoggedRequest.host LoggedRequest.method LoggedRequest.node LoggedRequest.replica
+        LoggedRequest.target LoggedRequest.user_agent
         """;
 
     // The cluster, the agent, the machine's root, a registry or the author of a stack chooses these.
