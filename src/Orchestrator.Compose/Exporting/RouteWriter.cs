@@ -44,6 +44,7 @@ internal static class RouteWriter
         { "response_headers", Map(options.ResponseHeaders) },
         { "hsts", options.Hsts is { } hsts ? Hsts(hsts) : null },
         { "compress", options.Compress },
+        { "error_page", options.ErrorPage?.Name ?? "" },
         { "sticky", options.Sticky is { } sticky ? Sticky(sticky) : null },
         { "scheme", If(options.Scheme != BackendScheme.Http, options.Scheme.ToString().ToLowerInvariant()) },
         {

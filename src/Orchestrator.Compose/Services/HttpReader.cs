@@ -70,6 +70,8 @@ internal static class HttpReader
         service.Stack.Afterwards(() =>
         {
             CheckSecrets(item, route, service.Stack.Spec);
+            if (route.Options?.ErrorPage is { } page)
+                CheckPage(item.Nearest("error_page"), page, service.Stack.Spec);
             Compare(item, route, service);
         });
     }
@@ -91,6 +93,17 @@ internal static class HttpReader
         if (Find(auth, "basic_auth", route.Options?.BasicAuth?.Users.Name) is { ExternalName: "" } users
             && UserTable.ParseForRoute(users.Name, users.Content.Span).Problems is [var problem, ..])
             auth.Refuse($"secret {problem}");
+    }
+
+    private static void CheckPage(Field field, RouteSecret page, StackSpec stack)
+    {
+        var config = stack.Secrets.FirstOrDefault(each => (each.Kind, each.Name) == page.Key());
+        if (config is null)
+            field.Refuse(
+                $"names the config \"{page.Name}\", which the file does not have; add it under `configs:` at the top "
+                + "level");
+        else if (config.Template)
+            field.Refuse($"config \"{page.Name}\" is a template, but a page belongs to no replica; write plain HTML");
     }
 
     private static void Compare(Field item, HttpRoute route, ServiceDraft service)

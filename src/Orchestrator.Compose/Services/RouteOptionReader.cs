@@ -96,6 +96,7 @@ internal static class RouteOptionReader
         ["sticky"] = (f, o) => o.Sticky = ReadSwitch(f, s_sticky, new()),
         ["scheme"] = (f, o) => o.Scheme = Choose<BackendScheme>(f, "http", "https", "h2c"),
         ["backend_tls"] = (f, o) => s_tls.Read(f, o.BackendTls = new()),
+        ["error_page"] = (f, o) => o.ErrorPage = new RouteSecret { Name = Text(f), IsConfig = true },
     };
 
     public static IReadOnlyDictionary<string, Action<Field, HttpRoute>> Keys => s_options.ToDictionary(

@@ -103,7 +103,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     {
         var mounted = Spec.Services.SelectMany(s => s.Container.Secrets).Where(m => m.Kind == SecretKind.Secret);
         var used = mounted.Select(m => m.Source).Concat(HttpRoutes.Select(r => r.Route.Certificate))
-            .Concat(HttpRoutes.SelectMany(r => r.Route.OptionSecrets()).Select(s => s.Name)).ToHashSet();
+            .Concat(HttpRoutes.SelectMany(r => r.Route.OptionSecrets()).Where(s => !s.IsConfig).Select(s => s.Name))
+            .ToHashSet();
         foreach (var secret in Spec.Secrets.Where(s => s.Kind == SecretKind.Secret).ToList())
             if (BuildSecrets.Contains(secret.Name) && !used.Contains(secret.Name))
                 Spec.Secrets.Remove(secret);

@@ -26,7 +26,7 @@ internal static class StackSecrets
         var routes = spec.Services.SelectMany(s => s.Http).Where(r => r.Certificate.Length > 0).ToList();
         var ofOptions = spec.Services.SelectMany(s => s.Http).SelectMany(r => r.OptionSecrets()).ToList();
         var used = spec.Services.SelectMany(s => s.Container.Secrets).Select(m => (m.Kind, m.Source))
-            .Concat(ofOptions.Select(s => (SecretKind.Secret, s.Name)))
+            .Concat(ofOptions.Select(RouteFacts.Key))
             .Concat(routes.Select(r => (SecretKind.Secret, r.Certificate))).ToHashSet();
         foreach (var secret in spec.Secrets)
         {
@@ -55,7 +55,7 @@ internal static class StackSecrets
         foreach (var route in routes)
             route.CertificateVersion = VersionOf(spec, SecretKind.Secret, route.Certificate);
         foreach (var secret in ofOptions)
-            secret.Version = VersionOf(spec, SecretKind.Secret, secret.Name);
+            secret.Version = VersionOf(spec, secret.Key().Kind, secret.Name);
         return contents;
     }
 

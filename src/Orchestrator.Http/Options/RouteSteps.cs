@@ -50,6 +50,7 @@ internal sealed class RouteSteps(Func<string, Task<byte[]?>> secrets)
             return [new FixedStep(OwnAnswer.Because(503, "this node does not know an option of the route"))];
         RouteStep?[] steps =
         [
+            options.ErrorPage is { } page ? new ErrorPageStep(page.Version, secrets) : null,
             options.ResponseHeaders.Count > 0 || options.Hsts is not null ? new ResponseHeaderStep(options) : null,
             options.Allow.Count > 0 ? new AllowStep(options.Allow) : null,
             options.RateLimit is { } limit ? new RateLimitStep(limit) : null,

@@ -9,24 +9,28 @@ internal sealed record OwnAnswer(int Status, byte[] Body, params HeaderEdit[] He
 {
     private static readonly HeaderEdit s_text = HeaderEdit.Set("Content-Type", "text/plain; charset=utf-8");
 
+    // The response of a service for forward_auth is passed on by this class too, and must stay as it is.
+    private bool IsOutage { get; init; }
+
     public static OwnAnswer Text(int status, string text, params HeaderEdit[] headers) =>
         new(status, Encoding.UTF8.GetBytes(text), [s_text, .. headers]);
 
     /// <summary>Makes an error response. <paramref name="retryAfter"/> is in seconds; 0 leaves it out.</summary>
     public static OwnAnswer Because(int status, string sentence, long retryAfter = 0) => Text(
-        status, $"{status}: {sentence}\n", retryAfter > 0 ? [HeaderEdit.Set("Retry-After", $"{retryAfter}")] : []);
+        status, $"{status}: {sentence}\n", retryAfter > 0 ? [HeaderEdit.Set("Retry-After", $"{retryAfter}")] : [])
+        with { IsOutage = status is >= 502 and <= 504 };
 
     public static OwnAnswer Redirect(string location, int status = 308) =>
         new(status, [], HeaderEdit.Set("Location", Encoding.Latin1.GetBytes(location)));
 
-    public byte[] BodyFor(Request request) => request.IsHead ? [] : Body;
+    public byte[] BodyFor(Request request) => request.IsHead ? [] : ChooseFor(request).Body;
 
     /// <summary>Returns the status and the headers, with the changes that the request's route makes.</summary>
     public MessageHead HeadFor(Request request)
     {
-        var (writer, head) = (new ByteWriter(), new MessageHead());
-        writer.WriteLatin1($"HTTP/1.1 {Status} {Reason(Status)}\r\nContent-Length: {Body.Length}\r\n");
-        foreach (var header in Headers)
+        var (writer, head, sent) = (new ByteWriter(), new MessageHead(), ChooseFor(request));
+        writer.WriteLatin1($"HTTP/1.1 {Status} {Reason(Status)}\r\nContent-Length: {sent.Body.Length}\r\n");
+        foreach (var header in sent.Headers)
             writer.WriteHeader(header.Name, header.Value);
         writer.Write("\r\n"u8);
         HeadParser.ParseResponse(head, writer.Written.ToArray(), 0, writer.Length);
@@ -40,9 +44,13 @@ internal sealed record OwnAnswer(int Status, byte[] Body, params HeaderEdit[] He
     public int Write(ByteWriter writer, Request request)
     {
         ResponseWriter.Write(writer, HeadFor(request), default, request.KeepAlive, request.Head.Minor == 0, default);
-        writer.Write(BodyFor(request));
-        return BodyFor(request).Length;
+        var body = BodyFor(request);
+        writer.Write(body);
+        return body.Length;
     }
+
+    private OwnAnswer ChooseFor(Request request) =>
+        IsOutage && OutagePage.IsWantedBy(request) ? OutagePage.Of(this, request.Edits?.ErrorPage) : this;
 
     private static string Reason(int status) => status switch
     {

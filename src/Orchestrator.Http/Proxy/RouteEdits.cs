@@ -41,10 +41,14 @@ internal sealed class RouteEdits(ForwardingHeaders forwarding)
     /// <summary>Returns another body for a response, and records its headers. Null keeps the body.</summary>
     public Func<Request, MessageHead, AnswerReader, AsyncStream?>? Encode { get; set; }
 
+    /// <summary>The route's own page for outages; null means the usual one.</summary>
+    public byte[]? ErrorPage { get; set; }
+
     public void Begin(Request request, Destination<HttpBackend> destination, bool isTls)
     {
         (Destination, Client, IsTls) = (destination, forwarding.Origin(request.Head), isTls);
         (Target, BodyLimit, Protocol, Preferred, Cookie, Encode) = (null, null, default, null, null, null);
+        ErrorPage = null;
         RequestHeaders.Clear();
         ResponseHeaders.Clear();
     }

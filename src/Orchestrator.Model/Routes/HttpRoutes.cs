@@ -92,8 +92,8 @@ public static class HttpRoutes
         foreach (var route in next.Http)
             route.CertificateVersion = Newest(route);
         var secrets = current.Http.SelectMany(r => r.OptionSecrets()).ToList();
-        foreach (var secret in next.Http.SelectMany(r => r.OptionSecrets()))
-            secret.Version = secrets.Find(s => s.Name == secret.Name)?.Version ?? secret.Version;
+        foreach (var secret in next.Http.SelectMany(r => r.OptionSecrets()).Where(secret => !secret.IsConfig))
+            secret.Version = secrets.Find(s => s.Key() == secret.Key())?.Version ?? secret.Version;
         return next;
     }
 
@@ -140,8 +140,9 @@ public static class HttpRoutes
         if (route.Certificate.Length > 0 && !stack.Secrets.Any(s => s.Kind == SecretKind.Secret && s.Name == route.Certificate))
             yield return $"tls: secret {route.Certificate} is not defined; add it to the stack's secrets";
         foreach (var secret in route.OptionSecrets())
-            if (!stack.Secrets.Any(s => s.Kind == SecretKind.Secret && s.Name == secret.Name))
-                yield return $"{Name(route)}: secret {secret.Name} is not defined; add it to the stack's secrets";
+            if (!stack.Secrets.Any(s => (s.Kind, s.Name) == secret.Key())
+                && SecretRules.Name(secret.Key().Kind) is var kind)
+                yield return $"{Name(route)}: {kind} {secret.Name} is not defined; add it to the stack's {kind}s";
     }
 
     /// <summary>Returns the TCP ports on which every node answers the service's routes.</summary>

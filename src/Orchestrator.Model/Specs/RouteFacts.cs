@@ -31,7 +31,11 @@ public static class RouteFacts
 
     public static IEnumerable<RouteSecret> OptionSecrets(this HttpRoute route) =>
         route.Options is { } options
-            ? new[] { options.BasicAuth?.Users, options.BackendTls?.Ca }.OfType<RouteSecret>() : [];
+            ? new[] { options.BasicAuth?.Users, options.BackendTls?.Ca, options.ErrorPage }.OfType<RouteSecret>() : [];
+
+    /// <summary>A secret and a config may have the same name.</summary>
+    public static (SecretKind Kind, string Name) Key(this RouteSecret secret) =>
+        (secret.IsConfig ? SecretKind.Config : SecretKind.Secret, secret.Name);
 
     /// <summary>Returns the versions of all secrets that a node needs to serve the route.</summary>
     public static IEnumerable<string> SecretVersions(this HttpRoute route) =>

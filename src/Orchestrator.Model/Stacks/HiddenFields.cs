@@ -65,7 +65,7 @@ internal static class HiddenFields
             ("forward_auth", options.ForwardAuth), ("strip_prefix", options.StripPrefix), ("rewrite", options.Rewrite),
             ("add_prefix", options.AddPrefix), ("request_headers", options.RequestHeaders), ("hsts", options.Hsts),
             ("response_headers", options.ResponseHeaders), ("compress", options.Compress), ("sticky", options.Sticky),
-            ("scheme", options.Scheme), ("backend_tls", options.BackendTls),
+            ("scheme", options.Scheme), ("backend_tls", options.BackendTls), ("error_page", options.ErrorPage),
         }
         where option.Value is not (null or false or 0L or "" or BackendScheme.Http or ICollection { Count: 0 })
         select ($"x-orc-http {HttpRoutes.Name(route)} {option.Key}", Flatten(option.Value));

@@ -50,7 +50,7 @@ public static class PresentStacks
         .. service.Container.Secrets.Select(mount => (mount.Kind, mount.Source, mount.Version)),
         .. service.Http.Where(route => route.Certificate.Length > 0)
             .Select(route => (SecretKind.Secret, route.Certificate, route.CertificateVersion)),
-        .. service.Http.SelectMany(route => route.OptionSecrets()).Select(s => (SecretKind.Secret, s.Name, s.Version)),
+        .. service.Http.SelectMany(route => route.OptionSecrets()).Select(s => (s.Key().Kind, s.Name, s.Version)),
     ];
 
     // The number that the autoscaler has chosen is no setting, and an apply keeps it anyway.

@@ -77,8 +77,9 @@ public static class StackMerge
         service.Container?.Secrets.Any(mount => (mount.Kind, mount.Source) == (secret.Kind, secret.Name)) == true
         || IsOfRoutes(service, secret));
 
-    internal static bool IsOfRoutes(ServiceSpec service, SecretSpec secret) => secret.Kind == SecretKind.Secret
-        && service.Http.Any(r => r.Certificate == secret.Name || r.OptionSecrets().Any(s => s.Name == secret.Name));
+    internal static bool IsOfRoutes(ServiceSpec service, SecretSpec secret) => service.Http.Any(route =>
+        (secret.Kind == SecretKind.Secret && route.Certificate == secret.Name)
+        || route.OptionSecrets().Any(used => used.Key() == (secret.Kind, secret.Name)));
 
     private static void KeepVersions(ServiceSpec service, ServiceSpec stored)
     {
@@ -90,7 +91,7 @@ public static class StackMerge
         var ofRoutes = stored.Http.SelectMany(route => route.OptionSecrets()).ToList();
         if (TraefikLabels.HaveEqualMiddlewares(service, stored))
             foreach (var secret in service.Http.SelectMany(route => route.OptionSecrets()))
-                secret.Version = ofRoutes.Find(old => old.Name == secret.Name)?.Version ?? secret.Version;
+                secret.Version = ofRoutes.Find(old => old.Key() == secret.Key())?.Version ?? secret.Version;
         if (container.Image != present.Image || container.ImageDigest == present.ImageDigest)
             return;
         container.ImageDigest = present.ImageDigest;

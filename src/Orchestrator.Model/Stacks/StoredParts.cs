@@ -94,7 +94,7 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
                 route.CertificateVersion =
                     own[(SecretKind.Secret, route.Certificate)].FirstOrDefault(route.CertificateVersion);
             foreach (var secret in service.Http.SelectMany(route => route.OptionSecrets()))
-                secret.Version = own[(SecretKind.Secret, secret.Name)].FirstOrDefault(secret.Version);
+                secret.Version = own[secret.Key()].FirstOrDefault(secret.Version);
         }
         return
         [

@@ -144,5 +144,6 @@ public sealed class WayBack(ClusterState state, StackApply apply)
                 $"the routes keep the present content of secret {secret.Name}; only an apply changes their users");
 
     private static IEnumerable<RouteSecret> RouteSecretsOf(StackSpec spec) =>
-        spec.Services.SelectMany(service => service.Http).SelectMany(route => route.OptionSecrets());
+        spec.Services.SelectMany(service => service.Http).SelectMany(route => route.OptionSecrets())
+            .Where(secret => !secret.IsConfig);
 }
