@@ -37,6 +37,7 @@ internal static class LocalSetup
             IsKept = !record.Spec.AutoRemove,
             LogBytesMax = record.Spec.Log?.MaxSizeBytes ?? 0,
             LogFilesMax = record.Spec.Log?.MaxFiles ?? 0,
+            LogDriver = SpecMeaning.DriverOf(record.Spec.Log, record.Name, record.Id, spec.Image),
         };
     }
 

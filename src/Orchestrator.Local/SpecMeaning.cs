@@ -2,6 +2,7 @@ using System.Net;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Logs;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -70,6 +71,23 @@ internal static class SpecMeaning
             LogBytesMax = spec.Log?.MaxSizeBytes ?? 0,
             LogFilesMax = spec.Log is { Discards: true } ? ContainerOptions.NoLogFiles : spec.Log?.MaxFiles ?? 0,
         };
+    }
+
+    /// <summary>Returns null unless a receiver gets the lines of the container.</summary>
+    /// <param name="name">The name by which users know the container.</param>
+    public static LogDriver? DriverOf(LogOptions? log, string name, string id, string image)
+    {
+        if (log is not { Driver.Length: > 0 })
+            return null;
+        if (LogDrivers.Errors(log).FirstOrDefault() is { } error)
+            throw new ContainerException(error);
+        var receiver = new LogReceiver(
+            LogDrivers.FindReceiver(log)!, log.Option(LogDrivers.Authority),
+            log.Option(LogDrivers.SkipsCheck) == "true");
+        return new LogDriver(
+            receiver, name, LogDrivers.ExpandTag(log.Option(LogDrivers.Tag, "{{.Name}}"), name, id, image),
+            LogDrivers.ParseFacility(log.Option(LogDrivers.Facility, "daemon")),
+            IsRfc3164: log.Option(LogDrivers.Format) == "rfc3164");
     }
 
     /// <param name="chosen">The GPUs that the scheduler has chosen. Without any, a count takes the first ones.</param>

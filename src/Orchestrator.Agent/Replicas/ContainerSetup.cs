@@ -29,6 +29,8 @@ public static class ContainerSetup
             Mounts = [.. spec.Mounts.Concat(Unnamed(spec, image.Config)).Select(m => Mount(replica, m)), .. secrets ?? []],
             Limits = Limits(replica.Spec),
             SuppliesZone = true,
+            LogDriver = SpecMeaning.DriverOf(
+                spec.Log, $"{replica.Stack}_{replica.Service}.{replica.Slot}", replica.ReplicaId, spec.Image),
             Input = replica.AwaitsClient && spec.StdinOpen && !spec.Tty ? ContainerInput.UntilDetach : options.Input,
             Gpus = SpecMeaning.Gpus(spec, replica.Gpus),
             // Programs of a replica cannot gain privileges, for example by a set-uid bit, unless the compose file

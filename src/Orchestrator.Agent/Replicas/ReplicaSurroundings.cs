@@ -155,6 +155,8 @@ internal sealed class ReplicaSurroundings(
 
     public async Task RemoveAsync(string replicaId)
     {
+        if (Engine.Find(replicaId) is { State: ContainerState.Ended })
+            await Engine.LogDrivers.AwaitReadAsync(replicaId);
         if (Engine.Find(replicaId) is { } ended && File.Exists(PathOf(replicaId))
             && ReplicaRecord.Load(PathOf(replicaId)) is { } record)
             KeepLog(record.Assignment, Path.GetDirectoryName(ended.LogPath)!);

@@ -65,7 +65,7 @@ internal sealed class SessionNode(
     public IEnumerable<string> Troubles =>
     [
         .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
-        .. Firewall.Troubles, .. Loops.Troubles, .. Serving.Troubles,
+        .. Firewall.Troubles, .. Loops.Troubles, .. Serving.Troubles, .. Engine.LogDrivers.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];

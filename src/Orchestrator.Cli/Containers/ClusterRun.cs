@@ -158,6 +158,8 @@ internal sealed class ClusterRun(IProjectView? project)
         if (spec.NetworkMode.Length == 0)
             spec.Networks.Add(local.Network is "" or "bridge" or "default" ? new NetworkAttachment { Network = "default" }
                 : new NetworkAttachment { Network = local.Network, NetworkId = local.Network });
+        if (local.Log is { Driver.Length: > 0 })
+            spec.Container.Log = local.Log;
         spec.Constraints.AddRange(parse.GetValue(_constraints) ?? []);
         spec.Container.PullPolicy = parse.GetValue(options.Pull) == "never" ? "never" : "";
         // Mark the volumes as external, so that their names are used unchanged. Otherwise the cluster would put the

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Options;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Containers;
@@ -75,9 +76,9 @@ internal sealed class SpecOptions
     private readonly Option<long?> _oomScore =
         Flag.Number("--oom-score-adj", "adjust how early the kernel kills it when memory runs out");
     private readonly Option<string?> _logDriver =
-        Flag.Text("--log-driver", "json-file|local", "ignored: this machine always keeps the log");
+        Flag.Text("--log-driver", "syslog|journald", "also send each line there; the machine always keeps the log");
     private readonly Option<string[]> _logOptions =
-        Flag.Many("--log-opt", "max-size=10m|max-file=3", "log rotation: max-size or max-file");
+        Flag.Many("--log-opt", "NAME=VALUE", "max-size, max-file, or an option of the driver such as syslog-address");
     private readonly Option<string?> _platform =
         Flag.Text("--platform", "OS/ARCH", "ignored: always this machine's platform");
     private readonly Option<bool> _quiet = Flag.Switch("--quiet", "hide the progress of a pull", "-q");
@@ -232,15 +233,20 @@ internal sealed class SpecOptions
 
     private LogOptions Log(ParseResult parse)
     {
-        if (parse.GetValue(_logDriver) is { } driver and not ("json-file" or "local" or "journald"))
-            throw new RefusedException($"--log-driver {driver}: logs are kept on this machine; accepted: json-file, local", Cli.ExitCode.Usage);
-        var log = new LogOptions();
+        var driver = parse.GetValue(_logDriver) is { } named and not ("json-file" or "local") ? named : "";
+        if (driver.Length > 0 && !LogDrivers.Sends(driver))
+            throw new RefusedException(
+                $"--log-driver {driver}: accepted: json-file, local, syslog, journald", Cli.ExitCode.Usage);
+        var log = new LogOptions { Driver = driver };
         foreach (var (name, value) in Flag.Each(parse, _logOptions, t => t.Split('=', 2) is [var n, var v] ? (n, v) : throw new FormatException("expected NAME=VALUE")))
         {
             if (name == "max-size" && ByteSize.TryParse(value, out var bytes) && bytes > 0)
                 log.MaxSizeBytes = bytes;
             else if (name == "max-file" && int.TryParse(value, out var files) && files > 0)
                 log.MaxFiles = files;
+            else if (LogDrivers.HasOption(driver, name))
+                log.DriverOptions[name] = LogDrivers.FindExpected(name, value) is not { } expected ? value
+                    : throw new RefusedException($"--log-opt {name}: expected {expected}", Cli.ExitCode.Usage);
             else
                 throw new RefusedException($"--log-opt {name}={value}: accepted: max-size=BYTES, max-file=N", Cli.ExitCode.Usage);
         }

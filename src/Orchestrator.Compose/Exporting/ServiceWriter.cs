@@ -184,10 +184,16 @@ internal static class ServiceWriter
         : new Section { { "soft", Number(limit.Soft) }, { "hard", Number(limit.Hard) } }.Node;
 
     private static Section Logging(LogOptions log) =>
-        new Section { { "driver", If(log.Discards, "none") }, { "options", LogFiles(log) } };
+        new Section { { "driver", log.Discards ? "none" : log.Driver }, { "options", LogFiles(log) } };
 
-    private static Section LogFiles(LogOptions log) => new Section
+    private static Section LogFiles(LogOptions log)
     {
-        { "max-size", Size(log.MaxSizeBytes) }, { "max-file", If(log.MaxFiles > 0, Invariant($"{log.MaxFiles}")) },
-    };
+        var options = new Section
+        {
+            { "max-size", Size(log.MaxSizeBytes) }, { "max-file", If(log.MaxFiles > 0, Invariant($"{log.MaxFiles}")) },
+        };
+        foreach (var key in LogDrivers.Keys)
+            options.Add(key, log.Option(key));
+        return options;
+    }
 }

@@ -154,8 +154,11 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
         (string Name, long? Value)[] options = [("max-size", log?.MaxSizeBytes), ("max-file", log?.MaxFiles)];
         return new()
         {
-            [driverField] = log is { Discards: true } ? "none" : "local",
-            [optionsField] = Json.Map(options.Where(o => o.Value > 0), o => o.Name, o => $"{o.Value}"),
+            [driverField] = log is { Discards: true } ? "none" : log is { Driver.Length: > 0 } ? log.Driver : "local",
+            [optionsField] = Json.Map(
+                options.Where(o => o.Value > 0).Select(o => KeyValuePair.Create(o.Name, $"{o.Value}"))
+                    .Concat(log?.DriverOptions ?? []),
+                o => o.Key, o => o.Value),
         };
     }
 

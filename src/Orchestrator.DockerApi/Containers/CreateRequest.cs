@@ -170,11 +170,20 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
 
     private static LogOptions ReadLog(RequestJson log)
     {
-        if (log["Type"].Text is not ("" or "json-file" or "local"))
+        var driver = LogDrivers.Sends(log["Type"].Text) ? log["Type"].Text : "";
+        if (driver.Length == 0 && log["Type"].Text is not ("" or "json-file" or "local"))
             log.MarkUnread("Type");
-        var (size, files) = (log["Config"]["max-size"], log["Config"]["max-file"]);
+        var config = log["Config"];
+        var (size, files) = (config["max-size"], config["max-file"]);
+        string ReadOfDriver(string key) => LogDrivers.FindExpected(key, config[key].Text) is { } expected
+            ? throw config[key].Refuse(expected) : config[key].Text;
         return new()
         {
+            Driver = driver,
+            DriverOptions =
+            {
+                config.Names.Where(key => LogDrivers.HasOption(driver, key)).ToDictionary(key => key, ReadOfDriver),
+            },
             MaxSizeBytes = !size.Exists ? 0 : ByteSize.TryParse(size.Text, out var bytes) ? bytes
                 : throw size.Refuse("a size such as 10m"),
             MaxFiles = !files.Exists ? 0 : ushort.TryParse(files.Text, out var count) ? count

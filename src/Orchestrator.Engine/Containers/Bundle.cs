@@ -61,6 +61,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
             IsRestored = options.Checkpoint is not null,
             LogBytesMax = options.LogBytesMax,
             LogFilesMax = options.LogFilesMax,
+            LogDriver = options.LogDriver,
             Volumes = plan.Volumes,
             ReadOnlyVolumes = [.. plan.Volumes.Except(plan.WritableVolumes)],
         };

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Engine.Logs;
 using Orchestrator.Engine.Nfs;
 using Orchestrator.Engine.Stats;
 using Orchestrator.Engine.Volumes;
@@ -37,6 +38,8 @@ public sealed class ContainerEngine : IDisposable
     }
 
     public VolumeStore Volumes { get; }
+
+    public LogForwarding LogDrivers { get; } = new LogForwarding();
 
     public ServedVolumes Served { get; } = new ServedVolumes();
 
@@ -91,6 +94,8 @@ public sealed class ContainerEngine : IDisposable
             OomScore.TryProtect($"{engine.KeeperPid}");
         foreach (var container in engine.Containers.Where(c => c.State == ContainerState.Running))
             await ExecGroup.EndAbandonedAsync(engine.CgroupPathOf(container));
+        foreach (var container in engine.Containers.Where(c => c.State != ContainerState.Created))
+            engine.ForwardLog(container);
         return engine;
     }
 
@@ -210,6 +215,7 @@ public sealed class ContainerEngine : IDisposable
                 GraceMs = lease?.GraceMs ?? 0,
                 StopSignal = container.Record.StopSignal,
             }));
+            ForwardLog(container);
         }
         catch (ContainerException e) when (container.State == ContainerState.Starting)
         {
@@ -246,6 +252,7 @@ public sealed class ContainerEngine : IDisposable
     {
         this.KillIfFrozen(container);
         await container.StopAsync(TimeSpan.Zero);
+        await LogDrivers.ForgetAsync(container.Id);
         await _state.DeleteAsync(container.Record);
         await Task.Run(() => Forget(container, ownVolumes));
     }
@@ -321,7 +328,17 @@ public sealed class ContainerEngine : IDisposable
 
     /// <summary>Disconnects from the process that supervises containers (`orc-runtime keeper`). The containers continue
     /// to run.</summary>
-    public void Dispose() => _keeper.Dispose();
+    public void Dispose()
+    {
+        LogDrivers.Dispose();
+        _keeper.Dispose();
+    }
+
+    private void ForwardLog(Container container)
+    {
+        if (container.Record.LogDriver is { } driver)
+            LogDrivers.Follow(container.Id, driver, container.LogPath, container.Ended);
+    }
 
     /// <summary>The parent cgroup of all containers with <see cref="ContainerOptions.IsIdle"/>.</summary>
     internal IdleGroup IdleGroup { get; }

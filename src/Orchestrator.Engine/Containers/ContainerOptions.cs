@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Logs;
 using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Engine.Containers;
@@ -162,6 +163,8 @@ public sealed record ContainerOptions
 
     /// <summary>The largest number of log files of the container. 0 means the engine's default.</summary>
     public int LogFilesMax { get; init; }
+
+    public LogDriver? LogDriver { get; init; }
 
     /// <summary>Adds /.dockerenv and names anonymous volumes as Docker does, because scripts look for both.</summary>
     public bool ImitatesDocker { get; init; }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Engine.Logs;
 using Orchestrator.Execution;
 using Orchestrator.Keeping;
 
@@ -95,6 +96,10 @@ public sealed record ContainerRecord
     /// </summary>
     public long LogBytesMax { get; init; }
     public int LogFilesMax { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LogDriver? LogDriver { get; init; }
+
     public long StartedAtUnixMs { get; init; }
     public ProcessMark? Process { get; init; }
     public ContainerExit? Exit { get; init; }

@@ -24,7 +24,8 @@ public sealed class LogBlock : IDisposable
 
     public long LastNs => Bytes is [.. var rest, _] ? TimeOf(rest[(rest.LastIndexOf(End) + 1)..]) : 0;
 
-    private ReadOnlySpan<byte> Bytes => _records.AsSpan(_range);
+    /// <summary>The records, each with its line end.</summary>
+    public ReadOnlySpan<byte> Bytes => _records.AsSpan(_range);
 
     /// <summary>Fills the block with each part of a log file, from its end to its beginning.</summary>
     /// <returns>The offset of each part.</returns>

@@ -22,7 +22,7 @@ public static partial class NodeNeeds
         :
         [
             .. Switches(service, container).Where(s => s.IsOn).Select(s => s.Need), .. Lists(service, container),
-            .. container.Mounts.SelectMany(mount => Of(stack, mount)),
+            .. container.Mounts.SelectMany(mount => Of(stack, mount)), .. OfLog(container.Log),
         ];
 
     /// <summary>Returns the needs of the running replicas whose namespaces a sidecar joins, also through others. They
@@ -86,6 +86,17 @@ public static partial class NodeNeeds
         .. service.Ports.Where(port => port.Published is > 0 and < FirstFreePort or ClusterPorts.Images)
             .Select(port => new Need("ports", "port", $"{port.Published}")),
     ];
+
+    // The agent sends the lines as root, from the node's own network. They could forge its logs, or talk to its sockets.
+    private static IEnumerable<Need> OfLog(LogOptions? log)
+    {
+        if (log is not { Driver.Length: > 0 } || LogDrivers.FindReceiver(log) is not { } receiver)
+            yield break;
+        yield return receiver.Host.Length > 0 ? new Need("logging", "url", receiver.Host)
+            : OfPath(receiver.LocalPath, isReadOnly: false) with { Field = "logging" };
+        if (log.Option(LogDrivers.Authority) is { Length: > 0 } path)
+            yield return OfPath(path, isReadOnly: true) with { Field = "logging" };
+    }
 
     private static IEnumerable<Need> Of(string stack, MountSpec mount)
     {

@@ -156,6 +156,9 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
         RemoveAll(container.Ulimits, limit => limit.Name is "rtprio" or "nice");
         limits.CpuShares = limits.CpuShares is > 0 and < CpuShares ? limits.CpuShares : CpuShares;
         limits.BlkioWeight = 0;
+        // Whoever watches the log server must not take the lines of a preview for those of its stack.
+        if (container.Log is { Driver.Length: > 0 } log)
+            container.Log = new LogOptions { MaxSizeBytes = log.MaxSizeBytes, MaxFiles = log.MaxFiles };
     }
 
     // Nobody watches a preview to promote its canaries, and it must show exactly the version that was applied.

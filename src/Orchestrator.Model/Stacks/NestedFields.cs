@@ -94,8 +94,9 @@ internal static class NestedFields
 
     private static Setting[] Log(LogOptions log) =>
     [
-        ("driver", log.Discards ? "none" : ""), ("options.max-size", Size(log.MaxSizeBytes)),
+        ("driver", log.Discards ? "none" : log.Driver), ("options.max-size", Size(log.MaxSizeBytes)),
         ("options.max-file", Number(log.MaxFiles)),
+        .. LogDrivers.Keys.Select(key => (Setting)($"options.{key}", log.Option(key))),
     ];
 
     private static Setting[] Scale(Autoscale scale) =>

@@ -43,7 +43,7 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
         [
             .. IdentityCheck.Errors(stack, service), .. PlacementCheck.Errors(stack, service), .. ProbeCheck.Errors(_container.Probes), .. AutoscaleCheck.Errors(service),
             .. JobCheck.Errors(stack, service), .. SecretRules.Errors(stack, service), .. EndpointCheck.Errors(stack, service),
-            .. HttpRoutes.Errors(stack, service), .. Hooks.Errors(_container),
+            .. HttpRoutes.Errors(stack, service), .. Hooks.Errors(_container), .. LogDrivers.Errors(_container.Log),
             .. UpdateCheck.Errors(service.AutoUpdate), .. SleepRules.Errors(stack, service),
         ];
         errors.AddRange(more.Select(e => $"service {service.Name}: {e}"));

@@ -59,7 +59,8 @@ internal static class PlannedInspection
         ["LogConfig"] = Json.One("Config", new JsonObject
         {
             ["max-size"] = $"{spec.Log?.MaxSizeBytes}", ["max-file"] = $"{spec.Log?.MaxFiles}",
-        }).With(Json.One("Type", spec.Log?.Discards == true ? "none" : "")),
+        }.With(DockerJson.Map(spec.Log?.DriverOptions ?? [])))
+            .With(Json.One("Type", spec.Log?.Discards == true ? "none" : spec.Log?.Driver ?? "")),
     };
 
     private static JsonObject WriteLimits(ServiceSpec service)

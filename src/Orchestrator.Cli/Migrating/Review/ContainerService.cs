@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.DockerSpecs;
+using Orchestrator.Model.Specs;
 using static Orchestrator.DockerSpecs.ComposeValues;
 
 namespace Orchestrator.Cli.Migrating.Review;
@@ -150,7 +151,8 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
         : string.Create(CultureInfo.InvariantCulture, $"on-failure:{policy["MaximumRetryCount"].Number}");
 
     /// <summary>The cluster refuses other drivers, so the review names them as a difference.</summary>
-    public static bool IsKept(string logDriver) => logDriver is "json-file" or "local" or "none";
+    public static bool IsKept(string logDriver) =>
+        logDriver is "json-file" or "local" or "none" or LogDrivers.Syslog or LogDrivers.Journald;
 
     private static JsonObject? WriteLogging(RequestJson log) => (log["Type"].Text, log["Config"].Map) switch
     {
