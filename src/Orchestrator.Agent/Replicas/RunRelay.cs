@@ -6,7 +6,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Agent.Replicas;
 
 /// <summary>Passes the streams of an attached run between its container and its client. The program goes on if the
-/// client leaves, but its input ends, and its terminal hangs up.</summary>
+/// client leaves, but its input ends, and its terminal hangs up. A debug shell is killed then.</summary>
 internal sealed class RunRelay(Container container, AttachSession session, Func<ExecOutput, Task> write)
 {
     /// <summary>Sends an empty message once the program runs, then its output, and at last its exit code.</summary>
@@ -25,8 +25,8 @@ internal sealed class RunRelay(Container container, AttachSession session, Func<
         }
         finally
         {
-            if (start.Tty && container.State == ContainerState.Running)
-                container.Signal(Linux.Signals.Hangup);
+            if ((start.Tty || start.Debugs) && container.State == ContainerState.Running)
+                container.Signal(start.Debugs ? Linux.Signals.Kill : Linux.Signals.Hangup);
         }
     }
 

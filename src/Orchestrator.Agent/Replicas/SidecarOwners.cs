@@ -1,6 +1,7 @@
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -28,7 +29,7 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
     {
         var owners = new Dictionary<string, ReplicaRunner>(StringComparer.Ordinal);
         foreach (var name in SidecarLinks.OwnersOf(replica.Spec))
-            owners[name] = await AwaitAsync(replica.Stack, name, report, cancellation);
+            owners[name] = await AwaitAsync(replica, name, report, cancellation);
         return owners;
     }
 
@@ -66,6 +67,9 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
         var spec = replica.Spec.Container;
         if (spec.IpcMode == SidecarLinks.Shareable)
             options = options with { SharedMemory = memory.Create(replica.ReplicaId, spec.ShmSizeBytes) };
+        if (spec.User.Length == 0 && spec.Labels.ContainsKey(DebugSpecs.ReplicaLabel)
+            && Find(owners, spec.PidMode) is { } debugged)
+            options = options with { User = UserOf(debugged) };
         return owners.Count == 0 ? options : options with
         {
             Labels = new Dictionary<string, string>(options.Labels)
@@ -96,11 +100,12 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
     }
 
     private async Task<ReplicaRunner> AwaitAsync(
-        string stack, string service, Action<string> report, CancellationToken cancellation)
+        Assignment sidecar, string service, Action<string> report, CancellationToken cancellation)
     {
+        var chosen = sidecar.Spec.Container.Labels.GetValueOrDefault(DebugSpecs.ReplicaLabel);
         for (var (seen, isFirst) = (time.GetTimestamp(), true); ; isFirst = false)
         {
-            var coming = Replicas().Where(r => IsComing(r, stack, service)).ToList();
+            var coming = Replicas().Where(r => IsComing(r, sidecar.Stack, service) && r.Id == (chosen ?? r.Id)).ToList();
             if (coming.Where(r => r.Observed.State == ReplicaState.Running).MaxBy(r => r.Observed.StartedMs) is { } up)
                 return up;
             if (coming.Count > 0)
@@ -124,6 +129,11 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
     private static int PidOf(ReplicaRunner? owner) => owner is null ? 0
         : owner.Container is { State: ContainerState.Running, Record.Process: { } process } ? process.Pid
         : throw Gone(owner.Assignment.Service);
+
+    // A program may have changed its user since it began.
+    private string UserOf(ReplicaRunner owner) =>
+        FileSystem.Status($"/proc/{PidOf(owner)}") is { } process && engine.Find(owner.Id) is { Ids: var ids }
+            ? $"{ids.ToInside(process.Uid)}:{ids.ToInside(process.Gid)}" : throw Gone(owner.Assignment.Service);
 
     private static OwnerGoneException Gone(string service) => new($"{service} does not run on this node");
 

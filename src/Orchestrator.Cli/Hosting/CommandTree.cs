@@ -168,6 +168,7 @@ internal static class CommandTree
         ("why", WhyCommand.Create),
         ("logs", LogsCommand.Create),
         ("exec", ExecCommand.Create),
+        ("debug", DebugCommand.Create),
         ("restart", RestartCommand.Create),
         ("scale", ScaleCommand.Create),
         ("rollback", RollbackCommand.Create),

@@ -28,6 +28,9 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
     /// <summary>If set, the run is attached, and its streams take the place of its log.</summary>
     public ExecStart? Streams { get; init; }
 
+    /// <summary>False if the run has ended before its program began.</summary>
+    public bool HasRun { get; private set; }
+
     public async Task<int> RunAsync()
     {
         using var left = new CancellationTokenSource();
@@ -36,6 +39,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
         try
         {
             var last = await WatchAsync(left.Token);
+            HasRun = last.Replicas.Any(HasStarted);
             // The log of a lost replica would wait for its node.
             var lost = last.Replicas.Where(r => r.State() == ReplicaState.Orphaned || !HasStarted(r))
                 .Select(r => r.Id).ToHashSet();

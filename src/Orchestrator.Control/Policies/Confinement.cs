@@ -135,7 +135,7 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
             ? RunNeeds.Explain(caller.Login!.Run.Source, open)
             : string.Join('\n', lacks.Select(need => need.Explain(caller.Stack)));
 
-    private bool Allows(Need need) =>
+    public bool Allows(Need need) =>
         Permits.Allow(PreviewPermits.Of(state, caller.Stack, caller.Login, caller.Distrusts).Concat(Given), need);
 
     private StandingNeeds StandingOf(StackSpec spec) => new StandingNeeds(state, spec, each => FindLacking(each, []));

@@ -6,6 +6,7 @@ using Orchestrator.Control.Policies;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Replicas;
@@ -27,7 +28,7 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
         var meant = Lookup.Replica(asked, Lookup.ChooseSlot(asked, start.Replica));
         using var awake = await work.Sessions.Sleep.KeepAwakeAsync(meant.ServiceId, stop.Token);
         var woken = await store.ReadAsync(caller, cancellation);
-        var replica = start.Attach ? CheckAttached(woken, meant, caller)
+        var replica = start.Attach ? CheckAttached(woken, meant, start, caller)
             : RunningReplicas.FindOne(woken, Lookup.ChooseSlot(woken, start.Replica));
         new Confinement(caller, store.State, null).CheckShell(replica);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
@@ -45,10 +46,12 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
     }
 
     // A deployer can run any command in a service already, and sees its output with the right to read logs.
-    private static Replica CheckAttached(ClusterState state, Replica replica, Caller caller)
+    private static Replica CheckAttached(ClusterState state, Replica replica, ExecStart start, Caller caller)
     {
-        caller.Need(Right.Logs, replica.Stack);
+        if (!start.Debugs)
+            caller.Need(Right.Logs, replica.Stack);
         return state.Services.GetValueOrDefault(replica.ServiceId)?.Run?.Attached == true && replica.IsPlaced()
+            && start.Debugs == DebugSpecs.IsDebugRun(replica.Service)
             ? replica
             : throw Refusals.Precondition($"replica {replica.Id} waits for no client; use `orc exec` or `orc logs`");
     }

@@ -4,6 +4,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.History;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
@@ -86,9 +87,11 @@ internal static class MethodTable
         OnStack<SteerRolloutRequest>("Api/SteerRollout", Operate, (r, of) => of.Service(r.Service),
             r => $"{Word(r.Verb, "Rollout")} rollout of service {r.Service}"),
         OnStack<StartRunRequest>("Api/StartRun", Operate, (r, of) => of.Run(r),
-            r => $"run {ServiceOf(r)}{r.Spec?.Container?.Image} {Program(r.Spec?.Container?.Command)}".TrimEnd())
-            with { RightFor = request => request is StartRunRequest { Spec: null, Project: null } ? null : Deploy },
-        OnStack<StopRunRequest>("Api/StopRun", Operate, (r, _) => r.Run.Split('/')[0], r => $"stop run {r.Run}"),
+            r => r.Debug is { } shell ? $"debug {r.Service} {shell.Image}".TrimEnd()
+                : $"run {ServiceOf(r)}{r.Spec?.Container?.Image} {Program(r.Spec?.Container?.Command)}".TrimEnd())
+            with { RightFor = FindRightToRun },
+        OnStack<StopRunRequest>("Api/StopRun", Operate, (r, _) => r.Run.Split('/')[0], r => $"stop run {r.Run}")
+            with { RightFor = request => request is StopRunRequest r && DebugSpecs.IsDebugRun(r.Run) ? Shell : null },
         OnStack<WatchRunRequest>("Api/WatchRun", View, (r, _) => r.Run.Split('/')[0]),
         OnStack<UpdatePolicyRequest>("Api/UpdatePolicy", Own, (r, _) => DataPermits.AreAllOf(r) ? r.Stack : null,
             r => $"change the policy {r}"),
@@ -103,7 +106,7 @@ internal static class MethodTable
         OnStack<ExecInput>("Api/Exec", Shell, (r, of) => of.Replica(r.Start?.Replica),
             r => r.Start?.Attach == true ? $"attach to {r.Start.Replica}"
                 : $"exec {Program(r.Start?.Command)} in {r.Start?.Replica}")
-            with { RightFor = request => request is ExecInput { Start.Attach: true } ? Deploy : null },
+            with { RightFor = request => request is ExecInput { Start: { Attach: true, Debugs: false } } ? Deploy : null },
         OnStack<LocalName>("LocalContainers/Top", Shell, (r, of) => of.Replica(r.Name)),
         OnStack<KillLocalRequest>("LocalContainers/Kill", Operate, (r, of) => of.Replica(r.Name),
             r => $"send signal {r.Signal} to {r.Name}"),
@@ -347,6 +350,13 @@ internal static class MethodTable
     private static MethodRow First(MethodRow row) => row with { RecordsFirst = true };
 
     private static MethodRow Local(MethodRow row) => row with { AtLeader = false };
+
+    private static Right? FindRightToRun(object? request) => request switch
+    {
+        StartRunRequest { Debug: not null } => Shell,
+        StartRunRequest { Spec: null, Project: null } => null,
+        _ => Deploy,
+    };
 
     private static string ServiceOf(StartRunRequest run) => run.Project is not { } project ? run.Service
         : $"{project.Spec?.Name}/{project.Scope?.Services.FirstOrDefault()}";

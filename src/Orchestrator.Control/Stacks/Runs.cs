@@ -6,6 +6,7 @@ using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -29,6 +30,8 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         var seen = await store.ReadAsync(caller, cancellation);
         var confinement = new Confinement(caller, store.State, images.Nodes());
         request = confinement.Copy(request, StartRunRequest.Parser);
+        if (request.Debug is not null)
+            return await StartShellAsync(request, seen, confinement, caller, cancellation);
         if (request.Spec is not null)
             Accept(request.Spec, caller);
         if (request.Spec is { } own && TemplateCheck.Errors([own]).ToList() is { Count: > 0 } unknown)
@@ -39,16 +42,46 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         if (request.Attached)
             caller.Need(Right.Logs, service?.Stack ?? Lookup.RunStack);
         var start = StartOf(request);
-        IReadOnlyList<string> warnings = [];
         if (request.Spec is null)
         {
             start.ServiceId = service?.Id ?? throw Refusals.Invalid("run: neither a service nor an image is named");
             confinement.CheckStart(start.ServiceId);
         }
         else
-        {
             (start.Stack, start.Spec) =
                 (service?.Stack ?? Lookup.RunStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
+        return await ProposeAsync(start, service, request.RequestId, confinement, caller, cancellation);
+    }
+
+    private async Task<StartRunResponse> StartShellAsync(
+        StartRunRequest request, ClusterState seen, Confinement confinement, Caller caller, CancellationToken stop)
+    {
+        if (store.State.FormatLevel < FormatLevel.Eighth)
+            throw Refusals.Precondition(LevelErrors.TooEarly("orc debug"));
+        var nowMs = (await leader.CurrentAsync(stop)).Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var (service, replica) = DebugTargets.Find(seen, request.Service, request.Debug.Copies, nowMs);
+        if (replica is not null)
+            confinement.CheckShell(replica);
+        var mayTrace = confinement.Allows(new Need("cap_add", "cap", DebugSpecs.Tracing)) || !confinement.IsOn;
+        var start = StartOf(request, DebugSpecs.Mark);
+        (start.Stack, start.Attached, start.Remove) = (service.Stack, true, true);
+        start.Spec = replica is null ? Lent(service.Spec, DebugSpecs.Own(request.Debug))
+            : DebugSpecs.Beside(replica, request.Debug, mayTrace);
+        // A shell shows secrets, and more people may read logs than may open one.
+        start.Spec.Container.Log = new LogOptions { Discards = true };
+        var answer = await ProposeAsync(
+            start, replica is null ? service : null, request.RequestId, confinement, caller, stop);
+        answer.JoinedReplica = replica is null ? "" : $"{replica.ServiceId}.{replica.Slot}";
+        return answer;
+    }
+
+    private async Task<StartRunResponse> ProposeAsync(
+        StartRun start, Service? service, string requestId, Confinement confinement, Caller caller,
+        CancellationToken cancellation)
+    {
+        IReadOnlyList<string> warnings = [];
+        if (start.Spec is not null)
+        {
             var whole = new StackSpec { Name = start.Stack, Services = { start.Spec } };
             RenamedMounts.Resolve(store.State, whole);
             confinement.CheckService(start.Spec);
@@ -58,7 +91,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             warnings = [.. warnings, .. RecordedPlatforms.Warnings(store.State, whole).Select(note => note.Describe())];
             confinement.CheckService(start.Spec);
         }
-        var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };
+        var change = new Change { RequestId = requestId, Operations = { new Operation { StartRun = start } } };
         if (start.Spec is not null)
             change.Operations.Add(images.RecordMade([start.Spec], store.State));
         if (service is not null && start.Spec is not null
@@ -75,9 +108,9 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
 
     // The suffix of the run's name comes from the id of the request, so a repeated request does not start a second
     // run. It begins with a letter, because scheduled runs have numbers as suffixes.
-    private static StartRun StartOf(StartRunRequest request) => new StartRun
+    private static StartRun StartOf(StartRunRequest request, char mark = 'r') => new StartRun
     {
-        Suffix = "r" + (request.RequestId.Length >= 6 ? request.RequestId : Guid.NewGuid().ToString("N"))[..6],
+        Suffix = mark + (request.RequestId.Length >= 6 ? request.RequestId : Guid.NewGuid().ToString("N"))[..6],
         Remove = request.Remove, Attached = request.Attached,
     };
 
