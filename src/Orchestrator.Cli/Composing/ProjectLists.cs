@@ -7,6 +7,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.History;
 using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 
@@ -58,8 +59,13 @@ internal static class ProjectLists
         var once = Flag.Switch("--no-stream", "print the current values once");
         var all = Flag.Switch("--all", "include runs", "-a");
         var command = new Command("stats", "Show the resource usage of the replicas every second") { once, all };
+        var stored = new StoredLoad();
+        stored.AddTo(command);
         return Create(shell, command, async (session, parse, project, stop) =>
         {
+            if (stored.IsAsked(parse))
+                return await stored.ShowAsync(
+                    session, parse, project.Chosen.Select(service => Subjects.OfService(service.Id)), stop);
             var names = project.Chosen.Select(service => service.Name).ToList();
             var running = project.Replicas.Where(replica => replica.State() == ReplicaState.Running
                 && names.Contains(parse.GetValue(all) ? ReplicaContainers.ServiceOf(replica) : replica.Service));

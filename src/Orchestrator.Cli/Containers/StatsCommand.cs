@@ -22,10 +22,18 @@ internal static class StatsCommand
         var cluster = Flag.Switch("--cluster", "show replicas of the cluster, also if this machine has an agent");
         var subject = withReplicas ? "containers, replicas or services" : "this machine's containers";
         var command = new Command("stats", $"Show the resource usage of {subject} every second") { names, once, all };
+        var stored = new StoredLoad();
         if (withReplicas)
+        {
             command.Add(cluster);
+            stored.AddTo(command);
+        }
         return shell.OnList(command, async (session, parse, cancellation) =>
         {
+            if (withReplicas && stored.IsAsked(parse) && shell.Project is { } view)
+                return await stored.ShowAsync(
+                    session, parse, await view.FindSubjectsAsync(session, parse.GetValue(names) ?? [], cancellation),
+                    cancellation);
             var request = new StatsRequest { Stream = !parse.GetValue(once), All = parse.GetValue(all) };
             request.Names.AddRange(parse.GetValue(names) ?? []);
             if (withReplicas)

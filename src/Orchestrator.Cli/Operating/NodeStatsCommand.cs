@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
@@ -11,10 +12,17 @@ namespace Orchestrator.Cli.Operating;
 /// <summary>Implements <c>orc node stats</c>, which shows the newest measurement of each machine.</summary>
 internal static class NodeStatsCommand
 {
-    public static Command Create(Shell shell) => shell.On(
-        new Command("stats", "Show the used CPU, memory and disk of each node"), async (session, _, stop) =>
+    public static Command Create(Shell shell)
+    {
+        var (command, stored) =
+            (new Command("stats", "Show the used CPU, memory and disk of each node"), new StoredLoad());
+        stored.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
         {
             var nodes = (await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: stop)).Nodes;
+            if (stored.IsAsked(parse))
+                return await stored.ShowAsync(
+                    session, parse, nodes.Select(Subjects.Of).Order(StringComparer.Ordinal), stop);
             var newest = await new Histories.HistoriesClient(session.Servers)
                 .ListUsageAsync(new Nothing(), cancellationToken: stop);
             var usages = newest.Usage.ToLookup(usage => usage.Subject);
@@ -22,6 +30,7 @@ internal static class NodeStatsCommand
                 .Select(node => (node, node.Answers() ? usages[Subjects.Of(node)].FirstOrDefault() : null)).ToList();
             return session.Show(() => JsonOutput.List(rows, ToJson), () => ToTable(rows));
         });
+    }
 
     private static Table ToTable(IEnumerable<(Node Node, Usage? Usage)> rows)
     {

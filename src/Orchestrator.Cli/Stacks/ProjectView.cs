@@ -10,6 +10,9 @@ internal sealed class ProjectView : IProjectView
     public Task<string> CompleteAsync(Session session, string name, CancellationToken stop) =>
         ServiceNames.CompleteAsync(session, name, stop);
 
+    public Task<List<string>> FindSubjectsAsync(Session session, string[] names, CancellationToken stop) =>
+        LoadSubjects.FindAsync(session, names, stop);
+
     public bool HasService(Session session, string name) =>
         new ComposeOptions().FindServices(session, null)?.Contains(name) == true;
 
