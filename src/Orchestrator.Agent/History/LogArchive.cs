@@ -21,6 +21,8 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
     private readonly ReaderWriterLockSlim _files = new();
     private volatile bool _hasNews = true;
 
+    private string Arriving => Path.Combine(directory, "arriving");
+
     /// <summary>Takes the log of a container that is being removed. A failure loses only the log.</summary>
     public void Keep(ReplicaLog log) => Try(() =>
     {
@@ -40,13 +42,18 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
         try
         {
             var archived = List().Where(log => log.IsMeantBy(request)).OrderByDescending(EndOf);
-            return new LogSearch(request, limit).Run([.. present.Where(log => log.IsMeantBy(request)), .. archived]);
+            var logs = present.Where(log => log.IsMeantBy(request)).Concat(archived).DistinctBy(log => log.ReplicaId);
+            return new LogSearch(request, limit).Run([.. logs]);
         }
         finally
         {
             _files.ExitReadLock();
         }
     }
+
+    /// <summary>Searches the requests of this node, and those that drained nodes have handed over.</summary>
+    public FoundLines SearchRequests(RequestLog own, SearchLogsRequest request, CancellationToken limit) =>
+        new RequestSearch(request, limit).Run(List().Select(RequestLog.Of).OfType<RequestLog>().Prepend(own));
 
     /// <summary>Reads the logs of one service, and returns the lines of each slot with the oldest first.</summary>
     /// <param name="ended">Further logs, which are not in the archive yet.</param>
@@ -89,13 +96,51 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
         return last;
     }
 
-    private IEnumerable<LogLine> Read(ReplicaLog log, long sinceMs)
+    /// <summary>Opens the files of a log, the oldest first.</summary>
+    internal List<(LogPart Part, SafeFileHandle Handle)> Open(ReplicaLog log, long sinceMs)
     {
-        var files = new List<(SafeFileHandle, bool)>();
+        var files = new List<(LogPart, SafeFileHandle)>();
         _files.EnterReadLock();
         Try(() => files.AddRange(log.ListParts().Where(part => part.LastNs >= sinceMs * Million).Reverse()
-            .Select(part => (part.Open(), part.IsSegment))));
+            .Select(part => (part, part.Open()))));
         _files.ExitReadLock();
+        return files;
+    }
+
+    /// <summary>Returns an empty directory for a log that another node sends.</summary>
+    internal string BeginArrival()
+    {
+        Directory.CreateDirectory(directory, (UnixFileMode)0b111_000_000);
+        if (Directory.Exists(Arriving))
+            Directory.Delete(Arriving, recursive: true);
+        return Directory.CreateDirectory(Arriving).FullName;
+    }
+
+    /// <summary>Puts the arrived log into the archive. It replaces an earlier copy unless that is newer.</summary>
+    internal void EndArrival(string name, DateTime ended)
+    {
+        var target = Path.Combine(directory, name);
+        if (Directory.GetLastWriteTimeUtc(target) > ended)
+            return;
+        _files.EnterWriteLock();
+        Try(() =>
+        {
+            if (Directory.Exists(target))
+                Directory.Delete(target, recursive: true);
+            Directory.Move(Arriving, target);
+            Directory.SetLastWriteTimeUtc(target, ended);
+        });
+        _files.ExitWriteLock();
+        _hasNews = true;
+    }
+
+    /// <summary>The archive takes at most a tenth of the room that the disk would have without it.</summary>
+    internal long FindRoom(long usedBytes) =>
+        Math.Min(bytesMost, (new DriveInfo(directory).AvailableFreeSpace + usedBytes) / 10);
+
+    private IEnumerable<LogLine> Read(ReplicaLog log, long sinceMs)
+    {
+        var files = Open(log, sinceMs).Select(file => (file.Handle, file.Part.IsSegment));
         return LogReader.ReadEnded(files, sinceMs * Million).Select(entry => new LogLine
         {
             ReplicaId = log.ReplicaId, ReplicaName = $"{log.Service}.{log.Slot}", TimeNs = entry.TimeNs,
@@ -103,18 +148,17 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
         });
     }
 
-    private IEnumerable<ReplicaLog> List() => !Directory.Exists(directory) ? []
+    internal IEnumerable<ReplicaLog> List() => !Directory.Exists(directory) ? []
         : Directory.EnumerateDirectories(directory).Select(ReplicaLog.InArchive).OfType<ReplicaLog>();
 
-    private static DateTime EndOf(ReplicaLog log) => Directory.GetLastWriteTimeUtc(log.Directory);
+    internal static DateTime EndOf(ReplicaLog log) => Directory.GetLastWriteTimeUtc(log.Directory);
 
-    // Each service gets an equal share, so that one that logs much displaces only its own logs. The archive takes at
-    // most a tenth of the room that the disk would have without it.
+    // Each service gets an equal share, so that one that logs much displaces only its own logs.
     private List<ReplicaLog> ChooseKept(IEnumerable<ReplicaLog> logs)
     {
         var sized = logs.OrderByDescending(EndOf).GroupBy(log => (log.Stack, Subjects.JobOf(log.Service)))
             .SelectMany(Measure).OrderBy(entry => entry.OfService).ToList();
-        var room = Math.Min(bytesMost, (new DriveInfo(directory).AvailableFreeSpace + sized.Sum(e => e.Bytes)) / 10);
+        var room = FindRoom(sized.Sum(entry => entry.Bytes));
         return [.. sized.TakeWhile(entry => (room -= entry.Bytes) >= 0).Select(entry => entry.Log)];
     }
 

@@ -10,6 +10,8 @@ namespace Orchestrator.Agent.History;
 /// <summary>Searches each log from its end, and stops where no older line can get into the result.</summary>
 internal sealed class LogSearch(SearchLogsRequest request, CancellationToken limit)
 {
+    public const string TooLong = "the search took too long, and was not completed; name a service or a shorter time";
+
     private const long Million = 1_000_000;
 
     private readonly byte[] _text = LogBlock.Fold(request.Text);
@@ -27,7 +29,7 @@ internal sealed class LogSearch(SearchLogsRequest request, CancellationToken lim
         Search(waiting);
         second.GetAwaiter().GetResult();
         if (limit.IsCancellationRequested)
-            _missed.Add("the search took too long, and was not completed; name a service or a shorter time");
+            _missed.Add(TooLong);
         return new(_found.ToMessage()) { Missed = { _missed } };
     }
 

@@ -19,7 +19,13 @@ internal sealed class NodeHistoryEndpoint(
 
     private readonly MachineCounters _machine = new($"{options.DataAddress ?? options.Address}");
     private readonly DiskLook _disks = new();
+    private readonly RequestLog _requests = new(options.Hostname, Path.Combine(options.DataDirectory, "http"));
     private int _searches;
+
+    public required LogCopies Copies { private get; init; }
+
+    private IEnumerable<ReplicaLog> Ended => Containers.Where(each => each.Container.State == ContainerState.Ended)
+        .Select(each => ReplicaLog.Of(each.Replica, Path.GetDirectoryName(each.Container.LogPath)!));
 
     private IEnumerable<(Assignment Replica, Container Container)> Containers =>
         from replica in replicas.All
@@ -54,7 +60,9 @@ internal sealed class NodeHistoryEndpoint(
         {
             return Interlocked.Increment(ref _searches) > SearchesMost ? new() { Missed = { "too many searches run" } }
                 : await Task.Factory.StartNew(
-                    () => archive.Search(present, request, limit.Token), TaskCreationOptions.LongRunning);
+                    () => request.Requests ? archive.SearchRequests(_requests, request, limit.Token)
+                        : archive.Search(present, request, limit.Token),
+                    TaskCreationOptions.LongRunning);
         }
         finally
         {
@@ -67,12 +75,20 @@ internal sealed class NodeHistoryEndpoint(
     {
         var stop = context.CancellationToken;
         await responses.WriteAsync(new LogLine(), stop);
-        var ended = Containers.Where(each => each.Container.State == ContainerState.Ended)
-            .Select(each => ReplicaLog.Of(each.Replica, Path.GetDirectoryName(each.Container.LogPath)!));
-        var slots = archive.Read(ended, request).Select(lines => lines.ToAsyncEnumerable());
+        var slots = archive.Read(Ended, request).Select(lines => lines.ToAsyncEnumerable());
         await foreach (var line in LogOrder.MergeAsync([.. slots], stop))
             await responses.WriteAsync(line, stop);
     }
+
+    public override async Task SendLogs(
+        SendLogsRequest request, IServerStreamWriter<LogPiece> responses, ServerCallContext context)
+    {
+        foreach (var piece in Copies.Send(Ended, _requests, request))
+            await responses.WriteAsync(piece, context.CancellationToken);
+    }
+
+    public override Task<KeepLogsResponse> KeepLogs(IAsyncStreamReader<LogPiece> pieces, ServerCallContext context) =>
+        Copies.KeepAsync(pieces.ReadAllAsync(context.CancellationToken), context.CancellationToken);
 
     // The traffic in the network of the node or of another replica is not this replica's.
     private static Counters CountersOf(ContainerUsage used, Assignment replica)

@@ -108,6 +108,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             FullTunnel = new FullTunnel(options.ImagePort, options.IsOutboundOnly, Relay: 0),
         };
         await using var metrics = MetricsOf(http, dataPlane, logger);
+        engine.LogDrivers.Lost += _loops.CountLostLines;
         var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };
         await using var docker = new DockerFront(options, membership, dispatcher, logger);
         var secrets = SecretFilesOf(dispatcher, membership);
@@ -127,9 +128,10 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             local, listed.WithContainers, registries, options.Time, kept.Images, builder.Cache);
         await docker.StartAsync(machine, builder);
         await using var sources = SourcesOf(servers, membership, logger);
+        using var copies = new LogCopies(logs);
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, machine, builder, listed, new(files, kept),
-            new(replicas, engine, logs, http, options), new NodeGitEndpoint(sources), loggers);
+            new(replicas, engine, logs, http, options) { Copies = copies }, new NodeGitEndpoint(sources), loggers);
         var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         WatchSleep(http, table, dataPlane, replicas, around, reports);

@@ -44,7 +44,8 @@ internal static class LogsCommand
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var names = parse.GetValue(source) ?? [];
-            var lines = new LogLines(session, parse.GetValue(options.Timestamps), prefix: !parse.GetValue(bare))
+            var lines = new LogLines(
+                session, parse.GetValue(options.Timestamps) || search.WantsRequests(parse), !parse.GetValue(bare))
             {
                 UntilMs = parse.GetValue(options.Until), AsJson = session.Json,
             };

@@ -104,7 +104,7 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
     private byte[] Bytes(LogLine line)
     {
         _width = Math.Max(_width, line.ReplicaName.Length);
-        var head = (prefix ? $"{line.ReplicaName.PadRight(_width)} | " : "") + (timestamps ? Time(line.TimeNs) + " " : "");
+        var head = (prefix ? $"{line.ReplicaName.PadRight(_width)} | " : "") + (timestamps ? Time(line) + " " : "");
         return [.. Encoding.UTF8.GetBytes(head), .. line.Text.Span, (byte)'\n'];
     }
 
@@ -112,12 +112,15 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
     {
         var json = new JsonObject
         {
-            ["replicaId"] = line.ReplicaId, ["replicaName"] = line.ReplicaName, ["time"] = Time(line.TimeNs),
+            ["replicaId"] = line.ReplicaId, ["replicaName"] = line.ReplicaName, ["time"] = Time(line),
             ["stderr"] = line.Stderr, ["text"] = line.Text.ToStringUtf8(),
         };
+        if (line.Request is { } request)
+            json["request"] = JsonOutput.Of(request);
         return Encoding.UTF8.GetBytes(JsonOutput.Line(json));
     }
 
-    private static string Time(long nanoseconds) =>
-        DateTime.UnixEpoch.AddTicks(nanoseconds / 100).ToString("yyyy-MM-ddTHH:mm:ss.fffffffZ", CultureInfo.InvariantCulture);
+    // The access log has only whole seconds.
+    private static string Time(LogLine line) => DateTime.UnixEpoch.AddTicks(line.TimeNs / 100).ToString(
+        line.Request is null ? "yyyy-MM-ddTHH:mm:ss.fffffffZ" : "yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
 }

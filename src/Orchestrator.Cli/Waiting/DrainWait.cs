@@ -7,8 +7,8 @@ using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
 
-/// <summary>Waits until drained nodes have no more replicas, and other nodes have copied their images. It shows
-/// what is left and why. At the end it lists the replicas that were stopped without a successor.</summary>
+/// <summary>Waits until drained nodes have no more replicas, and other nodes have copied their images and logs. It
+/// shows what is left and why. At the end it lists the replicas that were stopped without a successor.</summary>
 internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 {
     private const int NamesShown = 3;
@@ -16,7 +16,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 
     private readonly ProgressView _view = new(session);
     private readonly HashSet<string> _seen = [];
-    private readonly List<string> _images = [], _volumes = [], _lastCopies = [];
+    private readonly List<string> _images = [], _volumes = [], _logs = [], _lastCopies = [];
 
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -64,7 +64,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         for (var empty = 0; empty < 2;)
         {
             var left = (await ListAsync(all: false, cancellation)).Where(r => r.IsLive()).ToList();
-            empty = left.Count + _images.Count + _volumes.Count == 0 ? empty + 1 : 0;
+            empty = left.Count + _images.Count + _volumes.Count + _logs.Count == 0 ? empty + 1 : 0;
             _seen.UnionWith(left.Select(r => r.Id));
             _view.Show(
             [
@@ -73,6 +73,8 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
                 .. _images.Distinct().Select(Text.OneLine)
                     .Select(image => new ProgressLine($"image {image}", Outcome.Waiting, "is copied to another node")),
                 .. _volumes.Select(name => new ProgressLine($"volume {name}", Outcome.Waiting, "is being moved")),
+                .. _logs.Where(_ => left.Count == 0)
+                    .Select(node => new ProgressLine($"logs of {node}", Outcome.Waiting, "are copied to another node")),
             ]);
             await Task.Delay(s_pause, cancellation);
         }
@@ -83,6 +85,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         var replicas = new List<Replica>();
         _images.Clear();
         _volumes.Clear();
+        _logs.Clear();
         _lastCopies.Clear();
         foreach (var node in nodes)
         {
@@ -92,6 +95,8 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
             _images.AddRange(listed.LeavingImages);
             _volumes.AddRange(listed.LeavingVolumes);
             _lastCopies.AddRange(listed.LastCopies);
+            if (listed.HasLeavingLogs)
+                _logs.Add(node);
         }
         return replicas;
     }

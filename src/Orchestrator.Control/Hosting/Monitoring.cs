@@ -54,6 +54,9 @@ internal sealed class Monitoring : IAsyncDisposable
         work.AddLoop(
             "history of metrics",
             stop => _recorder.RecordMetricsAsync(note => work.Proposals.ProposeAsync([note], stop), stop));
+        var relay = new NodeRelay(_parts.Store, _parts.Leader);
+        var handover = work.Keep(new LogHandover(_parts.Store, relay, _parts.Time, () => _recorder.Counters));
+        work.AddLoop("handover of logs", handover.RunAsync);
         work.AddLoop("alerts", stop => _alerts.RunAsync(work, () => FindForAlerts(work), stop));
         work.AddLoop("forecasts", work.Keep(new ForecastLoop(work, () => _recorder.Counters)).RunAsync);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
@@ -15,6 +16,9 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
+    // A drain copies logs to a second node, so the first node that sends a replica's log is the only one that counts.
+    private readonly ConcurrentDictionary<string, string> _senders = [];
+
     public IEnumerable<Node> Nodes => state.Nodes.Values.Where(node => node.Answers());
 
     // A removed service of the same name may have belonged to somebody else.
@@ -22,7 +26,12 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
     {
         Stack = service.Stack, Service = service.Name, Tail = asked.Tail,
         SinceMs = Math.Max(asked.SinceMs, service.CreatedMs),
-        KnownReplicas = { state.ReplicasOf(service.Id).All.Select(replica => replica.Id) },
+        KnownReplicas =
+        {
+            state.ReplicasOf(service.Id).All
+                .Where(replica => state.Nodes.GetValueOrDefault(replica.NodeId)?.Answers() == true)
+                .Select(replica => replica.Id),
+        },
     };
 
     /// <summary>A node that does not answer is left out, because it most likely has nothing of this service.</summary>
@@ -32,10 +41,10 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
         var hasAnswered = false;
         async Task TakeAsync(LogLine line, CancellationToken ended)
         {
-            if (hasAnswered)
-                await write(line, ended);
-            else
+            if (!hasAnswered)
                 limit.Restart(Timeout.InfiniteTimeSpan);
+            else if (_senders.GetOrAdd(line.ReplicaId, node.Id) == node.Id)
+                await write(line, ended);
             hasAnswered = true;
         }
         try

@@ -138,7 +138,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
             ? [.. OnPresentNodes(state, service).Where(r => r.State() >= ReplicaState.Starting || r.IsLive())]
             : [Placed(Lookup.Replica(state, name, Lookup.HasLog))];
 
-    // A removed node has taken its logs along.
+    // The logs of a removed node are in the archive of another one, if it was drained.
     private static IEnumerable<Replica> OnPresentNodes(ClusterState state, Service service) =>
         Lookup.ReplicasOf(state, service).Where(replica => state.Nodes.ContainsKey(replica.NodeId));
 

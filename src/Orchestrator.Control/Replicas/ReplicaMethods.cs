@@ -1,4 +1,5 @@
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.History;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
@@ -14,7 +15,13 @@ internal static class ReplicaMethods
         var (store, leader) = (parts.Store, parts.Leader);
         var nodes = new NodeCalls(store, parts.Proposals, leader);
         api.Read<ListReplicasRequest, ListReplicasResponse>("Api/ListReplicas", (state, request) =>
-            ReplicaCalls.List(state, request, parts.Time.GetUtcNow().ToUnixTimeMilliseconds(), nodes.ReplicaTroubles));
+        {
+            var nowMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            var answer = ReplicaCalls.List(state, request, nowMs, nodes.ReplicaTroubles);
+            if (request.Node.Length > 0)
+                leader.Current?.Get<LogHandover>().Describe(Lookup.Node(state, request.Node), answer);
+            return answer;
+        });
         // The room on a node depends on all stacks.
         api.Read<WhyReplicaRequest, WhyReplicaResponse>(
             "Api/WhyReplica", (seen, request) => Why(parts, Lookup.Replica(seen, request.Replica)));

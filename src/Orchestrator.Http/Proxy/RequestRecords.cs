@@ -23,6 +23,9 @@ public sealed class RequestRecords(AccessLog log, MetricFactory metrics)
         "orchestrator_http_request_seconds", "From a request's headers to the end of its answer.",
         new HistogramConfiguration { LabelNames = ["service"], Buckets = Histogram.ExponentialBuckets(0.001, 2, 14) });
 
+    /// <summary>Gets the lines with a status from 500 once more, so that good requests do not displace them.</summary>
+    public AccessLog? Failures { private get; init; }
+
     /// <summary>The number of requests that were passed to replicas, by service.</summary>
     public IReadOnlyDictionary<string, long> Passed =>
         _services.Where(s => s.Value.Passed > 0).ToDictionary(s => s.Key, s => s.Value.Passed, StringComparer.Ordinal);
@@ -40,6 +43,8 @@ public sealed class RequestRecords(AccessLog log, MetricFactory metrics)
         line.Clear();
         AccessLine.Write(line, note, DateTimeOffset.UtcNow);
         log.Write(line.Written.Span);
+        if (note.Status >= 500)
+            Failures?.Write(line.Written.Span);
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.History;
 using Prometheus;
 
 namespace Orchestrator.Http.Serving;
@@ -28,7 +29,7 @@ public sealed class IngressProcess : IAsyncDisposable
     private readonly HandedCertificates _certificates = new();
     private readonly HandedPorts _ports = new();
     private readonly IngressHello _hello;
-    private readonly AccessLog _log;
+    private readonly AccessLog _log, _failures;
     private readonly RequestRecords _records;
     private readonly HttpIngress _ingress;
     private readonly ILogger _logger;
@@ -51,10 +52,11 @@ public sealed class IngressProcess : IAsyncDisposable
         {
             Program = program, Settings = { settings }, Pid = ProcessImage.Pid, AnswersLooks = true,
         };
-        _log = new AccessLog(Path.Combine(logDirectory, "access.log"), _logger);
+        _log = new AccessLog(Path.Combine(logDirectory, AccessRecord.AllFile), _logger);
+        _failures = new AccessLog(Path.Combine(logDirectory, AccessRecord.FailuresFile), _logger, 8 << 20);
         var http = IngressSettings.Parse(settings).Http;
         _endTimeout = http.EndTimeout;
-        _records = new RequestRecords(_log, Metrics.WithCustomRegistry(_registry));
+        _records = new RequestRecords(_log, Metrics.WithCustomRegistry(_registry)) { Failures = _failures };
         _ingress = new HttpIngress(
             _records, new CertificateStore(_certificates.GetAsync, _certificates.KeepOnly, _logger), AskAsync, loggers,
             settings: http, listen: _ports.Listen)
@@ -87,6 +89,7 @@ public sealed class IngressProcess : IAsyncDisposable
         _ports.Dispose();
         await _ingress.DisposeAsync();
         await _log.DisposeAsync();
+        await _failures.DisposeAsync();
         _agent?.End();
         _retired.Dispose();
     }

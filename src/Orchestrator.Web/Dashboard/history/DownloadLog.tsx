@@ -11,10 +11,10 @@ type Search = RequestOf<"Histories/SearchLogs">;
 const limit = 10_000;
 const decoder = new TextDecoder();
 
-export function toLogsCommand({ stacks, source, text, sinceMs, untilMs }: Search): string[] {
+export function toLogsCommand({ stacks, source, text, sinceMs, untilMs, requests, statuses }: Search): string[] {
   const time = (ms?: string) => (Number(ms) ? new Date(Number(ms)).toISOString() : "");
-  const flags = toFlags({ stack: stacks, grep: text, since: time(sinceMs), until: time(untilMs) });
-  return ["logs", "--all", ...flags, ...(source ? [source] : [])];
+  const flags = toFlags({ status: statuses, stack: stacks, grep: text, since: time(sinceMs), until: time(untilMs) });
+  return ["logs", requests ? "--requests" : "--all", ...flags, ...(source ? [source] : [])];
 }
 
 export function DownloadLog({ search }: { search: Search }) {

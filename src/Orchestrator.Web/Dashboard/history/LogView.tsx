@@ -37,6 +37,7 @@ export function LogView({ search, limit }: { search: Search; limit: number }) {
       stack: search.stacks?.[0],
       source: search.source,
       text: search.text,
+      show: search.requests ? (search.statuses?.[0] ?? "requests") : undefined,
       since: Number(search.sinceMs),
       until: Math.min(timeOf(first), (Number(search.untilMs) || Infinity) - 1),
     });
@@ -82,7 +83,7 @@ export function LogView({ search, limit }: { search: Search; limit: number }) {
 function Line({ line, marked }: { line: Message<"LogLine">; marked: string }) {
   const pieces = paint(decoder.decode(decodeBase64(line.text)), marked);
   return (
-    <div class={line.stderr ? "stderr" : undefined}>
+    <div class={line.stderr || (line.request?.status ?? 0) >= 500 ? "stderr" : undefined}>
       <time>{formatTime(timeOf(line)).slice(5)}</time>
       <b>{line.replicaName}</b>
       <span>

@@ -9,13 +9,21 @@ import { toLogsCommand } from "./DownloadLog";
 import { LogView } from "./LogView";
 
 export function LogsPage() {
-  const { stack = "", source = "", text = "" } = routeStore.use().query;
+  const { stack = "", source = "", text = "", show = "" } = routeStore.use().query;
   const [since, until] = [useQueryTime("since"), useQueryTime("until")];
   const stacks = listStacks().filter((name) => may("logs", name));
   const services = listServices().filter((service) => (stack ? [stack] : stacks).includes(service.stack));
-  const search = { stacks: stack ? [stack] : [], source, text, sinceMs: `${since}`, untilMs: `${until}` };
+  const search = {
+    stacks: stack ? [stack] : [],
+    source,
+    text,
+    sinceMs: `${since}`,
+    untilMs: `${until}`,
+    requests: show !== "",
+    statuses: show === "" || show === "requests" ? [] : [show],
+  };
   return (
-    <Page title="Logs" about="Search running and ended replicas on all machines.">
+    <Page title="Logs" about="Search the output of running and ended replicas, and the requests to their routes.">
       <div class="filters">
         <Form label="Search" submit={async (values) => setQuery({ text: values.text })}>
           <Field label="Text">
@@ -31,6 +39,16 @@ export function LogsPage() {
           label="Service"
           name="source"
           options={[["", "All"], ...services.map(({ id }): [string, string] => [id, id])]}
+        />
+        <QuerySelect
+          label="Show"
+          name="show"
+          options={[
+            ["", "Output"],
+            ["requests", "All requests"],
+            ["5xx", "Failed requests (5xx)"],
+            ["4xx", "Refused requests (4xx)"],
+          ]}
         />
         <QueryTime label="From" name="since" />
         <QueryTime label="Until" name="until" />
