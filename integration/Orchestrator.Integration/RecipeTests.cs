@@ -7,8 +7,8 @@ namespace Orchestrator.Integration;
 public sealed class RecipeTests(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData("address"), InlineData("balancer"), InlineData("metrics"), InlineData("logs")]
-    [InlineData("maintenance-page"), InlineData("bots"), InlineData("point-in-time")]
+    [InlineData("address"), InlineData("balancer"), InlineData("metrics")]
+    [InlineData("bots"), InlineData("point-in-time")]
     public async Task A_recipe_works_as_written(string name) =>
         output.WriteLine(await ExampleScript.RunAsync(name, "recipes"));
 }

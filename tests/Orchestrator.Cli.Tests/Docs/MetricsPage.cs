@@ -22,7 +22,7 @@ internal static partial class MetricsPage
             `/metrics`.
             There is neither TLS nor a password, so choose an address that only your monitoring reaches.
 
-            The leader offers the newest values of the [history](../guides/history.md) as `orchestrator_usage_*`.
+            The leader offers the newest values of the [history](logs.md) as `orchestrator_usage_*`.
             Their label `kind` is `node`, `service`, `replica` or `route`.
 
             `make docs` writes this page from the programs.

@@ -14,7 +14,7 @@ public sealed class ManifestTests
 
     private static readonly Dictionary<string, string> s_environment = new()
     {
-        ["FLOATING_IP"] = "10.0.0.100", ["SYSLOG_HOST"] = "logs.example.com", ["REMOTE_WRITE_URL"] = "http://p/write",
+        ["FLOATING_IP"] = "10.0.0.100", ["REMOTE_WRITE_URL"] = "http://p/write",
         ["BLOG_HOST"] = "blog.example.com", ["BLOG_PASSWORD"] = "a",
         ["GRAFANA_PASSWORD"] = "b", ["POSTGRES_PASSWORD"] = "c",
     };
