@@ -157,7 +157,7 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
         limits.CpuShares = limits.CpuShares is > 0 and < CpuShares ? limits.CpuShares : CpuShares;
         limits.BlkioWeight = 0;
         // Whoever watches the log server must not take the lines of a preview for those of its stack.
-        if (container.Log is { Driver.Length: > 0 } log)
+        if (container.Log is { } log)
             container.Log = new LogOptions { MaxSizeBytes = log.MaxSizeBytes, MaxFiles = log.MaxFiles };
     }
 
