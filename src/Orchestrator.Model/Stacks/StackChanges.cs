@@ -32,6 +32,9 @@ internal static class StackChanges
         spec = UpdateRecords.Refresh(spec, draft.Service, put.Reverts);
         if (put is { Reverts: false, AppliedBy.Length: > 0 })
             StackHistories.NoteRunning(draft, spec.Name, StackHistories.TakesScale(draft, spec));
+        // Otherwise the history would give the scaling to this rollback, and its reversal would undo that, too.
+        else if (put is { Failure: null, AppliedBy.Length: > 0 } && StackHistories.TakesScale(draft, spec))
+            StackHistories.NoteRunning(draft, spec.Name, withScale: true);
         var reverted = put.Reverts ? ServicesOf(draft, spec.Name) : [];
         if (SecretChanges.PutOf(draft, put) is { } refusal)
             return refusal;

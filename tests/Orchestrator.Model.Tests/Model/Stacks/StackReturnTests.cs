@@ -33,6 +33,22 @@ public sealed class StackReturnTests
         Assert.Equal([(false, false), (true, false), .. goesBack ? [(false, true)] : marks.Take(0)], marks);
     }
 
+    [Fact]
+    public void Neither_a_rollback_nor_its_reversal_changes_a_scaled_number()
+    {
+        var story = new UpdateStory(Web("one"));
+        story.Cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Newest } });
+        story.Apply(Web("two"));
+        story.Cluster.Do(Specs.Scale("shop/web", 3));
+
+        story.Revert(1);
+        var changes = EarlierApplies.Describe(story.Applies).Last().Changes;
+        story.Revert(story.Applies[^2].Number);
+
+        Assert.Contains("image", Assert.Single(changes), StringComparison.Ordinal);
+        Assert.Equal(("two", 3), (story.Web.Spec.Container.Image, story.Web.Spec.Replicas));
+    }
+
     [Theory, InlineData("stuck", 1), InlineData("one", null)]
     public void An_apply_that_was_never_up_is_a_target_only_while_the_stack_is_down(string present, int? target)
     {
