@@ -86,5 +86,5 @@ internal sealed class BackupPlanOptions
     // Adds the @ to words such as "daily", because the cluster expects "@daily", as for jobs. Users cannot write the @
     // themselves, because an argument that begins with it names a response file.
     private static string ScheduleOf(string times) =>
-        times.Length > 0 && char.IsAsciiLetter(times[0]) ? $"@{times}" : times;
+        times.Length > 0 && char.IsAsciiLetter(times[0]) ? $"@{times.ToLowerInvariant()}" : times;
 }

@@ -1,10 +1,10 @@
 using System.Text;
 using MailKit.Security;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Secrets;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Alerts;
@@ -18,7 +18,7 @@ internal sealed class AlertSender(AlertChannel channel, string secret)
     /// <summary>Returns a sender for a stored channel.</summary>
     /// <exception cref="Grpc.Core.RpcException">Its secret cannot be read.</exception>
     public static AlertSender For(AlertChannel channel, ClusterState state, Func<DataKey> key) => new(
-        channel, Lookup.ClusterSecret(state, ChannelSecrets.NameOf(channel.Name)) is { } found
+        channel, Lookup.ClusterSecret(state, OwnSecret.NameOfChannel(channel.Name)) is { } found
             ? Encoding.UTF8.GetString(key().Open(found) ?? []) : "");
 
     public async Task<Sending> TrySendAsync(AlertMessage message, CancellationToken cancellation)

@@ -1,11 +1,11 @@
 using System.Text;
 using MimeKit;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Alerts;
@@ -42,7 +42,11 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
             throw Refusals.Invalid($"channel {channel.Name}: {error}");
         var content = channel.Kind == ChannelKind.Email ? request.Secret : Complete(channel, SecretOf(request));
         var secret = ChangeSecret(channel.Name, content);
-        await TestAsync(channel, new(channel, content), cancellation);
+        if (Lookup.ClusterSecret(store.State, OwnSecret.NameOfChannel(channel.Name)) is { } taken
+            && store.State.Alerts.Channels.All(known => known.Name != channel.Name))
+            throw Refusals.Precondition(
+                $"channel {channel.Name}: it would replace the secret {taken.Name}; choose another name");
+        await TestAsync(channel, new(channel, content), isStored: false, cancellation);
         return await CommitAsync(new() { PutChannel = channel }, secret, caller, cancellation);
     }
 
@@ -50,7 +54,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         CommitAsync(new() { RemoveChannel = Find(channel).Name }, ChangeSecret(channel.Name, ""), caller, cancellation);
 
     public Task<Nothing> TestChannelAsync(ChannelName channel, Caller _, CancellationToken cancellation) =>
-        TestAsync(Find(channel), AlertSender.For(Find(channel), store.State, key), cancellation);
+        TestAsync(Find(channel), AlertSender.For(Find(channel), store.State, key), isStored: true, cancellation);
 
     public async Task<AlertSilence> SilenceAsync(
         SetSilenceRequest request, Caller caller, CancellationToken cancellation)
@@ -97,13 +101,16 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     private AlertChannel WithProblem(AlertChannel channel) => new(channel) { Problem = loop.ProblemOf(channel) };
 
-    private async Task<Nothing> TestAsync(AlertChannel channel, AlertSender sender, CancellationToken cancellation)
+    // New settings that fail are not stored, so they say nothing about the channel of their name.
+    private async Task<Nothing> TestAsync(
+        AlertChannel channel, AlertSender sender, bool isStored, CancellationToken cancellation)
     {
         Drills.Refuse(store.State, "sends no alerts");
-        if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { Problem: { } problem })
-            throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {problem}");
-        loop.NoteResult(channel, new Sending(true, null));
-        return new();
+        var result = await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation);
+        if (isStored || result.Problem is null)
+            loop.NoteResult(channel, result);
+        return result.Problem is null ? new Nothing()
+            : throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {result.Problem}");
     }
 
     private AlertChannel Find(ChannelName name) => store.State.Alerts.Channels.FirstOrDefault(c => c.Name == name.Name)
@@ -111,7 +118,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     private Operation[] ChangeSecret(string channel, string content)
     {
-        var name = ChannelSecrets.NameOf(channel);
+        var name = OwnSecret.NameOfChannel(channel);
         if (content.Length == 0)
             return Lookup.ClusterSecret(store.State, name) is null ? []
                 : [new() { RemoveSecret = new() { Name = name } }];

@@ -34,9 +34,22 @@ internal sealed class BackupSchedule(
             Drills.Refuse(store.State, "makes no scheduled backups");
         if ((isNow ? store.State.Cluster!.Backups.Plan : request.Plan) is { Everything: true })
             await work.Get<VolumeBackupLoop>().SaveCoveredAsync(cancellation);
+        if (isNow && store.State.Cluster!.Backups.Plan.Everything)
+            warnings.AddRange(await SaveOthersAsync(work.Get<VolumeBackupLoop>(), cancellation));
         if (isNow)
             await work.Get<BackupLoop>().SaveAsync(cancellation);
         return new BackupRecord(store.State.Cluster?.Backups ?? new BackupRecord()) { Warnings = { warnings } };
+    }
+
+    // Whoever asks for a backup of everything expects no outage.
+    private async Task<IEnumerable<string>> SaveOthersAsync(VolumeBackupLoop loop, CancellationToken cancellation)
+    {
+        await loop.SaveAsync(each => each is { OfCluster: false, Stop: false }, cancellation);
+        return from each in store.State.Cluster!.VolumeSchedules
+               where each is { OfCluster: false, Stop: true }
+               let name = VolumeSchedules.NameOf(each)
+               select $"volume {name} is left out, because its schedule stops the replicas; `orc volume backup now "
+                   + $"{name}` saves it";
     }
 
     private async Task<IReadOnlyList<Operation>> BeginAsync(
@@ -44,7 +57,7 @@ internal sealed class BackupSchedule(
     {
         Drills.Refuse(store.State, "makes no scheduled backups");
         request.Plan.Everything = !request.StateOnly;
-        if (BackupTimes.Error(request.Plan) is { } error)
+        if (BackupTimes.ErrorOfNew(request.Plan) is { } error)
             throw Refusals.Invalid(error);
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
         {
@@ -62,8 +75,9 @@ internal sealed class BackupSchedule(
         var reports = await new ScheduledBackup(new NodeBlobs(new NodeRelay(store, leader)), time).MakeAsync(
             state, new() { Plan = request.Plan }, key(), () => secrets, cancellation);
         if (reports[0].Error.Length > 0)
-            throw Refusals.Precondition(
-                $"the backups were not scheduled, because the first one failed: {reports[0].Error}");
+            throw Refusals.Precondition(store.State.Cluster!.Backups?.Plan is null
+                ? $"the backups were not scheduled, because the first one failed: {reports[0].Error}"
+                : $"the schedule stays as it was, because a backup by the new one failed: {reports[0].Error}");
         return [.. schedule, .. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })];
     }
 

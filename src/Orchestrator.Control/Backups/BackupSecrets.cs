@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Control.S3;
 using Orchestrator.Model;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
@@ -11,7 +12,7 @@ namespace Orchestrator.Control.Backups;
 /// </summary>
 internal sealed record BackupSecrets(string Password, string AccessKey, string SecretKey)
 {
-    private const string PasswordName = "cluster-backup-password", S3Name = "cluster-backup-s3",
+    private const string PasswordName = OwnSecret.BackupPassword, S3Name = OwnSecret.BackupKey,
         AccessKeyLabel = "access-key";
 
     private const int LengthMost = 4096, TokenMost = 16_384;

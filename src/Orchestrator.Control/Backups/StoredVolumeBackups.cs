@@ -91,11 +91,32 @@ internal sealed class StoredVolumeBackups(
         using var search = Search(cancellation);
         var part = await search.FindAloneAsync(schedule, request.Backup, cancellation);
         CheckSeen(caller, part);
-        using var backup = await part.OpenAsync(cancellation);
-        var sum = await backup.VerifyAsync(
-            bytes => responses.WriteAsync(new() { Step = $"reads {part.Name}", Bytes = bytes }, cancellation),
-            cancellation);
+        VolumeSum sum;
+        try
+        {
+            using var backup = await part.OpenAsync(cancellation);
+            sum = await backup.VerifyAsync(
+                bytes => responses.WriteAsync(new() { Step = $"reads {part.Name}", Bytes = bytes }, cancellation),
+                cancellation);
+        }
+        catch (RpcException e) when (!cancellation.IsCancellationRequested && !part.IsInEarlierPlace)
+        {
+            await RecordCheckAsync(schedule, part.Name, e.Status.Detail, cancellation);
+            throw;
+        }
+        if (schedule.Record.Checked is { Error: not "" } failed && failed.Name == part.Name)
+            await RecordCheckAsync(schedule, part.Name, "", cancellation);
         await responses.WriteAsync(new() { Step = $"can be restored from {part.Name}", Sum = sum }, cancellation);
+    }
+
+    // The result counts like that of the cluster's own check, so that `orc doctor` and the alerts tell of it.
+    private async Task RecordCheckAsync(VolumeSchedule schedule, string name, string error, CancellationToken stop)
+    {
+        var report = new ClusterBackupReport
+        {
+            IsCheck = true, Name = name, Error = error, AtMs = proposals.NowMs, Server = Environment.MachineName,
+        };
+        await proposals.ProposeAsync(VolumeSchedules.Report(schedule, report), "", Actors.Leader, stop);
     }
 
     public async Task ExtractAsync(

@@ -52,6 +52,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         }
         Drills.Refuse(store.State, "makes no scheduled backups");
         var schedule = Complete(store.State, request);
+        if (BackupTimes.ErrorOfNew(schedule.Record.Plan) is { } never)
+            throw Refusals.Invalid(never);
         var covering = FindCovering(store.State, schedule);
         if (covering is not null)
             await RefuseDeletionAsync(covering, schedule.Record.Plan, cancellation);

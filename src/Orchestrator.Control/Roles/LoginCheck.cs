@@ -38,7 +38,10 @@ internal sealed class LoginCheck(
         }
         catch (RpcException e)
         {
-            audit.Refuse(audit.Begin(caller, row.Name), e.Status.Detail);
+            // The id leads to the record of the token's making, although the state has forgotten a revoked one.
+            var record = audit.Begin(caller, row.Name);
+            record.Login = ReadToken(context.Request)?.Id ?? "";
+            audit.Refuse(record, e.Status.Detail);
             return GrpcRefusal.WriteAsync(context.Response, e.StatusCode, e.Status.Detail);
         }
         CallerExpiry.Tell(context, store.State, time.GetUtcNow());
@@ -70,9 +73,12 @@ internal sealed class LoginCheck(
     private static bool IsRevoked(Login login, ClusterState state) =>
         !state.Accounts.Logins.ContainsKey(login.Id) || state.Accounts.HasLostOrigin(login, state.Access);
 
+    private static AccessToken? ReadToken(HttpRequest request) =>
+        AccessToken.Parse(AccessToken.Access, request.Headers.Authorization.ToString()[Scheme.Length..]);
+
     private Caller Identify(Caller caller, HttpRequest request)
     {
-        var token = AccessToken.Parse(AccessToken.Access, request.Headers.Authorization.ToString()[Scheme.Length..])
+        var token = ReadToken(request)
             ?? throw Refusals.Unauthenticated("the token is malformed: expected ORC-1-access-...");
         if (store.State.Accounts.Logins.GetValueOrDefault(token.Id) is not { } login || !token.HasHash(login.Hash.Span)
             || IsRevoked(login, store.State))

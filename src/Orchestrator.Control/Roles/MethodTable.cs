@@ -279,7 +279,7 @@ internal static class MethodTable
         OnStack<ReadRolloutRequest>("Histories/ReadRollout", View, (r, of) => of.Service(r.Service)),
         List("Alerting/ListAlerts"), List("Alerting/ListCertificates"),
         OnStack<SetSilenceRequest>("Alerting/SetSilence", Operate, (r, _) => r.Silence?.Stack,
-            r => $"silence {AlertRules.Describe(r.Silence ?? new())} for {Amount.Seconds(r.LastsMs)}"),
+            r => $"silence {AlertRules.Describe(r.Silence ?? new())} for {Amount.Time(r.LastsMs)}"),
         OnCluster<SetChannelRequest>("Alerting/SetChannel", Own, r => $"set alert channel {r.Channel?.Name}"),
         OnCluster<ChannelName>("Alerting/RemoveChannel", Own, r => $"remove alert channel {r.Name}"),
         OnCluster<ChannelName>("Alerting/TestChannel", Own, r => $"test alert channel {r.Name}"),

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Linux;
@@ -55,7 +57,7 @@ internal sealed class CertificateOrders(
         let version = route.Ordered ? service.Certificates.GetValueOrDefault(route.Host, "") : route.CertificateVersion
         select new RouteCertificate(
             service.Id, route.Host, route.Certificate, LifeOf(state.Secrets.GetValueOrDefault(version)),
-            route.Ordered ? FailureOf(route.Host) : null);
+            route.Ordered ? FailureOf(route.Host) : FindMismatch(state.Secrets.GetValueOrDefault(version), route.Host));
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -84,10 +86,15 @@ internal sealed class CertificateOrders(
             + (failure.Pause > Pauses.Longest ? $" on {failure.Until:yyyy-MM-dd}" : "")
         : null;
 
-    private (DateTimeOffset, DateTimeOffset)? LifeOf(Secret? secret) =>
-        secret is not null && key()?.Open(secret) is { } pem
-        && PemChain.ParseAll(Encoding.UTF8.GetString(pem)) is [var first, ..]
-            ? (first.NotBefore.ToUniversalTime(), first.NotAfter.ToUniversalTime()) : null;
+    private (DateTimeOffset, DateTimeOffset)? LifeOf(Secret? secret) => Read(secret) is { } certificate
+        ? (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime()) : null;
+
+    private string? FindMismatch(Secret? secret, string host) =>
+        Read(secret) is { } certificate && !RouteCertificates.Fits(certificate, host)
+            ? $"the certificate in the secret {secret!.Name} is not for {host}, so browsers refuse it" : null;
+
+    private X509Certificate2? Read(Secret? secret) => secret is not null && key()?.Open(secret) is { } pem
+        && PemChain.ParseAll(Encoding.UTF8.GetString(pem)) is [var first, ..] ? first : null;
 
     private static IEnumerable<(string Host, string Version)> HostsOf(Service service) =>
         HttpRoutes.OrderedHosts(service).Select(h => (h, service.Certificates.TryGetValue(h, out var version) ? version : ""));

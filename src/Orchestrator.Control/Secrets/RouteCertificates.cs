@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
@@ -28,12 +29,16 @@ internal static class RouteCertificates
             var end = new DateTimeOffset(chain.Certificate.NotAfter.ToUniversalTime(), TimeSpan.Zero);
             if (end < now + s_soon)
                 warnings.Add($"secret {route.Certificate}: its certificate {(end < now ? "ended" : "ends")} on {end:yyyy-MM-dd}; renew it and apply again");
-            foreach (var host in group.Select(r => r.Route.Host).Distinct().Where(h => h != "*"))
-                if (!chain.Certificate.MatchesHostname(host.Replace("*", "any", StringComparison.Ordinal)))
+            foreach (var host in group.Select(r => r.Route.Host).Distinct())
+                if (!Fits(chain.Certificate, host))
                     warnings.Add($"secret {route.Certificate}: its certificate is not for {host}, so browsers will refuse it there");
         }
         return warnings;
     }
+
+    /// <summary>A route for all hosts has no name that a certificate could miss.</summary>
+    public static bool Fits(X509Certificate2 certificate, string host) =>
+        host == "*" || certificate.MatchesHostname(host.Replace("*", "any", StringComparison.Ordinal));
 
     private static PemChain Parse(string service, HttpRoute route, byte[] content)
     {

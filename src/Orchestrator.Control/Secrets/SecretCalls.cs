@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
@@ -5,6 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
 
@@ -49,6 +51,8 @@ internal sealed class SecretCalls(
             throw Refusals.Invalid($"{name}: {misnamed}");
         if (SecretRules.ContentError(request.Kind, request.Content.Span, request.Template) is { } error)
             throw Refusals.Invalid($"{name}: {error}");
+        if (request is { Kind: SecretKind.Secret, Replace: true })
+            CheckReplacement(request);
         if (request.Kind == SecretKind.Login)
             await RegistryLogins.CheckAsync(registries, request, cancellation);
         var secret = key().Seal(request.Kind, "", request.Name, request.Content.Span, request.Template);
@@ -85,7 +89,8 @@ internal sealed class SecretCalls(
             await ProposeAsync(new Operation { RemoveSecret = remove }, caller, cancellation);
             return new RemoveSecretResponse();
         }
-        ChannelSecrets.RefuseRemoval(store.State, request);
+        if (request.Kind == SecretKind.Secret && OwnSecret.Find(store.State, request.Name) is { Ending: not "" } use)
+            throw Refusals.Precondition($"secret {request.Name} is needed for {use.User}; {use.Ending}");
         var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(store.State, request.Name) : [];
         foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))
             await ProposeAsync(
@@ -96,10 +101,25 @@ internal sealed class SecretCalls(
     // The servers themselves use these secrets. For example, the password of backups opens the whole cluster.
     private void CheckOwner(SecretKind kind, string name, Caller caller)
     {
-        string[] prefixes = ["acme-", "acme.", "cluster-"];
-        if (kind is not (SecretKind.Secret or SecretKind.Config) || name == store.State.Cluster?.Web?.Certificate
-            || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+        if (kind is not (SecretKind.Secret or SecretKind.Config) || OwnSecret.IsReserved(name)
+            || OwnSecret.Find(store.State, name) is not null)
             caller.Need(Right.Own, Rights.Cluster);
+    }
+
+    private void CheckReplacement(CreateSecretRequest request)
+    {
+        if (OwnSecret.Find(store.State, request.Name) is { IsSetElsewhere: true } use)
+            throw Refusals.Precondition($"secret {request.Name} belongs to {use.User}; change it there");
+        if (request.Name != store.State.Cluster?.Web?.Certificate)
+            return;
+        try
+        {
+            PemChain.Parse(request.Content.ToStringUtf8()).Dispose();
+        }
+        catch (CryptographicException e)
+        {
+            throw Refusals.Invalid($"secret {request.Name}: the dashboard uses it, but {e.Message}");
+        }
     }
 
     private async Task ProposeAsync(Operation operation, Caller caller, CancellationToken cancellation)
@@ -111,6 +131,8 @@ internal sealed class SecretCalls(
     private SecretStatus StatusOf(ClusterState state, Secret secret, bool whole)
     {
         var status = new SecretStatus { Secret = Shown(secret), UsedBy = { SecretUsers.OfVersion(state, secret) } };
+        if (secret is { Kind: SecretKind.Secret, Stack: "" } && OwnSecret.Find(state, secret.Name) is { } use)
+            (status.ClusterUse, status.IsSetElsewhere) = (use.User, use.IsSetElsewhere);
         if (whole && secret.Kind == SecretKind.Config && key().Open(secret) is { } content)
             status.Content = UnsafeByteOperations.UnsafeWrap(content);
         return status;

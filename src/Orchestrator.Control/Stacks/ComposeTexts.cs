@@ -48,7 +48,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var request = new ApplyStackRequest
         {
             Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, RequestId = project.RequestId,
-            ExpectedImages = { project.ExpectedImages }, Accept = { project.Accept },
+            ExpectedImages = { project.ExpectedImages }, Accept = { project.Accept }, Rehearses = project.Rehearses,
             KeepsStored = loaded.KeepsStored || project.IsEdit, Project = loaded.Facts, Files = offer,
         };
         if (project.HasExpectedRevision)
@@ -60,7 +60,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         return new()
         {
             Revision = done.Revision, Actions = { done.Actions }, Warnings = { warnings, done.Warnings },
-            Preview = done.Preview,
+            Preview = done.Preview, DataSteps = { done.DataSteps },
             Verdict = project.Wait
                 ? await watches.JudgeAsync(wait, cancellation, done.Kept).LastAsync(cancellation) : null,
         };

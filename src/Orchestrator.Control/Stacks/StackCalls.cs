@@ -154,6 +154,8 @@ internal sealed class StackCalls(
     public async Task<RemoveStackResponse> RemoveAsync(
         RemoveStackRequest request, Caller caller, CancellationToken cancellation)
     {
+        if (caller.DryRun is { } dryRun)
+            StackRemoval.AddKept(store.State, request.Name, dryRun);
         var remove = new Operation { RemoveStack = new RemoveStack { Name = request.Name } };
         var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null ? new() { Revision = result.Revision } : throw Refusals.Of(result.Refusal);

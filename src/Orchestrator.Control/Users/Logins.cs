@@ -34,7 +34,7 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         if (request.Grants.Count == 0)
             throw Refusals.Invalid($"token {request.Name} needs a role: {GrantText.Accepted}");
         if (request.LivesMs is < 0 or > AccountRules.TokenMostMs)
-            throw Refusals.Invalid($"the lifetime is {Amount.Seconds(request.LivesMs)}; it must be up to 366 days");
+            throw Refusals.Invalid($"the lifetime is {Amount.Time(request.LivesMs)}; it must be up to 366 days");
         var token = Prepare("create", new() { Name = request.Name, Grants = { request.Grants } }, caller);
         var inherited = InheritedNames.Find(store.State, request.Grants, caller.Rights);
         ChangeGate.Require(inherited, new Consent(request.Accept));

@@ -17,6 +17,7 @@ public static class RemedyKinds
         { Subject: "certificate" } => CheckRoute,
         { Subject: "git" } => CheckSource,
         { Subject: "alerts" } => CheckChannel,
+        { Subject: Users.MadeAccess.Subject } => CheckAccess,
         { Subject: "update" } => CheckImage,
         { Subject: "volume" or "standby" or "backup", About.Length: > 0 } => CheckVolume,
         { Subject: "backup" } => CheckBackups,

@@ -29,6 +29,12 @@ public static class BackupTimes
             : plan.Place.Length == 0 ? "the place of the backups is missing" : null;
     }
 
+    /// <summary>Returns the error in a new schedule. A stored one may have a day that never comes, and must open.
+    /// </summary>
+    public static string? ErrorOfNew(BackupPlan plan) => Error(plan)
+        ?? (CronSchedule.Parse(plan.Schedule).Schedule!.After(0, null) is null
+            ? $"schedule: '{plan.Schedule}' names a day that never comes" : null);
+
     /// <summary>Returns whether stored data must be read back after the backup that has just been made. That is so
     /// after seven backups or seven days, and after each one while the last check has failed.</summary>
     public static bool IsCheckDue(BackupRecord record, long nowMs)

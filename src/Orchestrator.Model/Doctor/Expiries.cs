@@ -15,7 +15,8 @@ public static class Expiries
     private static IEnumerable<Expiry> In(ClusterState state, Func<Secret, byte[]?> open) =>
     [
         .. new CertificateExpiries(state, open).List(),
-        .. state.Accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token).Select(Of),
+        .. state.Accounts.Logins.Values.Where(login => login.Kind == LoginKind.Token)
+            .Select(token => Of(token) with { Place = RemedyKind.CheckAccess }),
         .. state.Access.Administrators.Values
             .Where(each => !state.Access.IsRevokedSince(CredentialKind.CredentialAdmin, each.Name, each.CreatedMs))
             .Select(Of),

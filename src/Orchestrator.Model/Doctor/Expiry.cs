@@ -12,6 +12,9 @@ public sealed record Expiry(string Name, long CreatedMs, long EndMs, string Reme
     /// <summary>True if the cluster goes on using it, so that its end is never intended.</summary>
     public bool IsNeeded { get; init; }
 
+    /// <summary>Tells the dashboard where it is renewed.</summary>
+    public RemedyKind Place { get; init; }
+
     public bool IsOver { get; init; }
 
     public string Problem =>
@@ -25,5 +28,6 @@ public sealed record Expiry(string Name, long CreatedMs, long EndMs, string Reme
     public Finding ToFinding() => new Finding
     {
         Subject = Expiries.Subject, Part = $"{Name} {CreatedMs}", Stack = Stack, Problem = Problem, Remedy = Remedy,
+        RemedyKind = Place,
     };
 }

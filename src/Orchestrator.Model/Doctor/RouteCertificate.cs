@@ -3,7 +3,7 @@ namespace Orchestrator.Model.Doctor;
 /// <summary>The state of the certificate for a host of HTTP routes.</summary>
 /// <param name="Secret">The user's secret with the certificate; empty if the cluster orders it.</param>
 /// <param name="Life">Null if the host has no certificate yet.</param>
-/// <param name="Failure">The reason why the last order has failed; null if it has not.</param>
+/// <param name="Failure">The reason why the last order has failed, or why the certificate is unfit.</param>
 public sealed record RouteCertificate(
     string Service, string Host, string Secret, (DateTimeOffset Begin, DateTimeOffset End)? Life, string? Failure)
 {

@@ -17,5 +17,6 @@ public static class StateChecks
         .. UnclaimedReplicas.Findings(state), .. BackupChecks.Of(state, nowMs), .. RotationRules.Findings(state),
         .. Expiries.Findings(state, nowMs, open), .. ImageChecks.Of(state, nowMs), .. Orphans.Findings(state, nowMs),
         .. DataFindings.Of(state), .. PathChecks.OfExposure(state), .. Proofs.Findings(state),
+        .. RouteChecks.OfClosedPorts(state, nowMs),
     ];
 }

@@ -18,7 +18,7 @@ public static class EndpointReport
             Stack = service.Stack,
             Service = service.Name,
             Addresses = { endpoint.Networks.Select(n => AddressOf(state, n)) },
-            Ports = { endpoint.Ports },
+            Ports = { endpoint.Ports.Union(service.Spec.Ports.Where(port => port.Mode == PortMode.Host)) },
             Http = { endpoint.Http },
             Backends = { state.ReplicasOf(service.Id).All.Where(r => r.IsLive()).OrderBy(r => r.Slot).ThenBy(r => r.CreatedMs).Select(r => BackendOf(state, r, serving.GetValueOrDefault(r.Id))) },
         };

@@ -34,14 +34,20 @@ public static class HeldReplica
                 + $"waits for one of them, or for `orc node rm --force {node.Hostname}` if that machine is gone";
         if (replica.Spec.IsDefault(DefaultKeys.Fence))
             return $"{node.Hostname} does not answer, and has its volume; the replica may still run there";
+        if (VolumeNames.OnNode(replica).FirstOrDefault() is { } own && !FailsOver(replica.Spec))
+            return $"{node.Hostname} does not answer, and has its volume; it waits for that node"
+                + (replica.Spec.HasStandby() ? $", unless you fail over by hand with `orc volume failover {own}`" : "");
         var left = Math.Max(1000, node.AwaySinceMs() + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;
         // Users can remove the node, so that the replica is replaced at once. They get this advice only if the replica
         // has no data there, because the record of the data would be lost with the node.
         var quicker = VolumeNames.OnNode(replica).Any() ? ""
             : $"; if that machine is off, `orc node rm --force {node.Hostname}` replaces it at once";
-        return $"{node.Hostname} does not answer; the replica will be replaced in {Amount.Seconds(left)}, when the "
+        return $"{node.Hostname} does not answer; the replica will be replaced in {Amount.Time(left)}, when the "
             + $"node has surely stopped it{quicker}";
     }
+
+    private static bool FailsOver(ServiceSpec spec) =>
+        spec.Container.Mounts.Any(mount => mount.Standby is { MaxLossMs: > 0 });
 
     /// <summary>Warns of each replica that must not run twice, and that may outlast the removal of its node.</summary>
     public static IEnumerable<string> WarnOfRemoval(ClusterState state, Node node) =>

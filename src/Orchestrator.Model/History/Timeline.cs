@@ -19,7 +19,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
         .Where(r => r.Now.State() is ReplicaState.Failed or ReplicaState.Rejected && r.Old?.State() != r.Now.State())
         .Select(r => r.Now);
 
-    public IEnumerable<ClusterEvent> Events => Applies().Concat(Nodes()).Concat(Alerts())
+    public IEnumerable<ClusterEvent> Events => Applies().Concat(Edits()).Concat(Nodes()).Concat(Alerts())
         .Concat(Changed(before.Services, after.Services).SelectMany(s => Of(s.Old, s.Now)))
         .Concat(Failures.Select(r => Of(r, EventKind.Crash, $"failed on {HostOf(r)}: {ReplicaText.Reason(r)}")))
         .Concat(Ends()).Concat(LeftFiles()).Concat(Moves()).Take(EventsMost);
@@ -47,9 +47,19 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
             .Select(stack => Create(EventKind.Apply, stack, $"stack {stack} was removed")));
 
     private string Describe(StackApply apply) => apply.Failure is { } failure
-        ? $"stack {apply.Stack} was rolled back, because {Hide(apply.Stack, failure.Reason)}"
-        : $"{apply.User} applied stack {apply.Stack}"
+        ? $"{DescribeFailed(apply.Stack, failure)}stack {apply.Stack} was rolled back, because "
+            + Hide(apply.Stack, failure.Reason)
+        : $"{apply.User} {(apply.Rollback ? "rolled back" : "applied")} stack {apply.Stack}"
             + (apply.Origin is { } origin ? $" from {GitRuns.Describe(origin.Commit)}: {origin.Commit.Subject}" : "");
+
+    private string DescribeFailed(string stack, ReleaseFailure failure) =>
+        after.Histories[stack].Applies.FirstOrDefault(apply => apply.Revision == failure.Revision) is { } failed
+            ? $"apply {failed.Number} of {failed.User} has failed; " : "";
+
+    private IEnumerable<ClusterEvent> Edits() =>
+        from stack in Changed(before.Stacks, after.Stacks).Select(each => each.Now)
+        from edit in StackEdits.OfPeople(stack, before.Revision)
+        select Create(EventKind.Rollout, stack.Name, $"stack {stack.Name}: {edit.User} {edit.Action}");
 
     private IEnumerable<ClusterEvent> Nodes() =>
         from node in Changed(before.Nodes, after.Nodes)

@@ -6,11 +6,17 @@ namespace Orchestrator.Model.Stacks;
 /// Autoscaling and automatic updates do not count, because an apply keeps their results.</summary>
 public static class StackEdits
 {
-    private const string Applied = "applied it";
+    private const string Applied = "applied it", Reverted = "rolled it back";
 
     /// <summary>Returns the last change. A stack of format level 3 or lower has only its applies.</summary>
     public static StackEdit Of(ClusterState state, Stack stack) =>
         Of(stack, state.Histories.GetValueOrDefault(stack.Name));
+
+    /// <summary>Returns what people have done to the services of a stack after a revision, apart from applies.
+    /// </summary>
+    public static IEnumerable<StackEdit> OfPeople(Stack stack, ulong revision) =>
+        new[] { stack.LastEdit, stack.LastRestart }.OfType<StackEdit>()
+            .Where(edit => edit.Revision > revision && edit is { User: not "", Action: not (Applied or Reverted) });
 
     /// <summary>Returns the revision for a plan or an export, which is 0 for a new stack.</summary>
     public static ulong RevisionOf(ClusterState state, string stack) =>
@@ -39,6 +45,8 @@ public static class StackEdits
     internal static void Note(Draft draft, Actor? actor, Operation operation)
     {
         var isPerson = actor?.Kind == ActorKind.ActorPerson;
+        if (isPerson && operation.SteerRollout is { Verb: RolloutVerb.RolloutRestart } restart)
+            NoteRestart(draft, restart.ServiceId, NameOf(actor!));
         if (draft.Level < FormatLevel.Fourth || Describe(draft, operation, isPerson) is not var (name, action)
             || draft.Stack(name) is not { } stack)
             return;
@@ -50,11 +58,21 @@ public static class StackEdits
         draft.Amend(record);
     }
 
+    // A restart changes no setting, so it must not make the edit of a colleague outdated.
+    private static void NoteRestart(Draft draft, string serviceId, string user)
+    {
+        if (draft.Level < FormatLevel.Eighth || OfService(draft, "restarted", serviceId) is not var (name, action)
+            || draft.Stack(name) is not { } stack)
+            return;
+        var edit = new StackEdit { Revision = draft.Revision, User = user, Action = action, AtMs = draft.NowMs };
+        draft.Amend(new Stack(stack) { LastRestart = edit });
+    }
+
     private static string NameOf(Actor actor) => actor.Login.Length > 0 ? actor.Name : $"context:{actor.Name}";
 
     private static (string, string)? Describe(Draft draft, Operation change, bool isPerson) => change switch
     {
-        { PutStack: { } put } => (put.Spec.Name, put.Reverts ? "rolled it back" : Applied),
+        { PutStack: { } put } => (put.Spec.Name, put.Reverts ? Reverted : Applied),
         { SwitchStack: { } turn } => (turn.Name, $"{(turn.Stopped ? "stopped" : "started")} {ObjectOf(turn)}"),
         { ScaleService: { } scale } when isPerson => OfService(draft, "scaled", scale.ServiceId),
         { RemoveService: { } remove } when isPerson => OfService(draft, "removed", remove.ServiceId),

@@ -20,7 +20,7 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
             return new UpdatePlan($"skips it, because {rejection}");
         if (service.Spec.AutoUpdate is not { } policy)
             return new UpdatePlan(FindLeader(state, all, service) is { } owner
-                ? $"is updated with {owner.Name}" : "gets it with the next apply");
+                ? $"is updated with {owner.Name}" : "gets it with an update, or with the next `orc apply`");
         var firstMs = UpdateRecords.FindFirstSightMs(service, digest);
         var ripeMs = (firstMs ?? nowMs) + policy.AgeMs();
         if (UpdateWindow.FindOpenMs(policy, Math.Max(nowMs, ripeMs)) is not { } atMs)

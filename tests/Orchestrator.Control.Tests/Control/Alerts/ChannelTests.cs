@@ -39,6 +39,35 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_test_marks_the_channel()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var channel = new AlertChannel { Name = "ops", Kind = ChannelKind.Webhook };
+        var request = new SetChannelRequest { Channel = channel, Secret = Url };
+        await Task.WhenAll(cluster.Owner.AskAsync("Alerting/SetChannel", request), ReceiveAsync());
+
+        var test = new ChannelName { Name = "ops" };
+        await Task.WhenAll(
+            cluster.Owner.RefusedAsync("Alerting/TestChannel", test, StatusCode.FailedPrecondition), ReceiveAsync(500));
+
+        Assert.Contains("500", $"{await cluster.Owner.AskAsync("Alerting/ListAlerts")}");
+    }
+
+    [Fact]
+    public async Task A_secret_with_the_name_of_a_channel_is_an_ordinary_one_and_is_not_replaced()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/CreateSecret", "'name':'cluster-alert-ops','content':'eA=='");
+        var channel = new AlertChannel { Name = "ops", Kind = ChannelKind.Webhook };
+        var request = new SetChannelRequest { Channel = channel, Secret = Url };
+
+        var refusal = await cluster.Owner.RefusedAsync("Alerting/SetChannel", request, StatusCode.FailedPrecondition);
+
+        Assert.Contains("would replace the secret", refusal);
+        await cluster.Owner.AskAsync("Api/RemoveSecret", new RemoveSecretRequest { Name = "cluster-alert-ops" });
+    }
+
+    [Fact]
     public async Task A_webhook_gets_markup_as_text()
     {
         await using var cluster = await TeamCluster.StartAsync();

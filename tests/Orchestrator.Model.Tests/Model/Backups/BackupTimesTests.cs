@@ -41,6 +41,15 @@ public sealed class BackupTimesTests
     }
 
     [Fact]
+    public void A_day_that_never_comes_is_refused_but_a_stored_one_opens()
+    {
+        var plan = new BackupPlan { Schedule = "0 0 31 2 *", Keep = 3, Place = "/mnt" };
+
+        Assert.Contains("never comes", BackupTimes.ErrorOfNew(plan), StringComparison.Ordinal);
+        Assert.Null(BackupTimes.Error(plan));
+    }
+
+    [Fact]
     public void Doctor_names_a_failed_an_overdue_and_a_missing_backup()
     {
         Assert.Empty(Problems(StartMs + DayMs));

@@ -47,7 +47,7 @@ public sealed class UpdateChangeTests
         story.Fail("b");
 
         Assert.Equal("skips it, because it has failed in shop/web", story.Plan("b", "work").Text);
-        Assert.Equal("gets it with the next apply", story.Plan("c", "work").Text);
+        Assert.Equal("gets it with an update, or with the next `orc apply`", story.Plan("c", "work").Text);
     }
 
     [Theory]
