@@ -27,14 +27,25 @@ public sealed class DashboardWorkTests(Lab lab) : LabTest
     [Fact]
     [Slow(Part.Shipped)]
     [DetectsFailures]
-    public async Task A_volume_goes_back_in_time_and_fails_over()
-    {
-        var lost = (await RunAsync("standby")).Trim();
+    public async Task A_volume_goes_back_in_time_and_fails_over() => await BringBackAsync(await RunAsync("standby"));
 
-        (await lab.ScriptAsync("heal", lost)).Succeeded();
-        (await lab.ScriptAsync("start", lost)).Succeeded();
-        await Wait.UntilAsync("the machine to be back", async () => (await lab.OrcListAsync("node", "ls"))
-            .Any(node => Lab.Text(node!, "hostname") == lost && Lab.Text(node!, "status") == "NODE_READY"));
+    [Fact]
+    [Slow(Part.Shipped)]
+    public Task No_button_loses_data_a_secret_or_access_unannounced() => RunAsync("safety");
+
+    [Theory, InlineData("applies"), InlineData("marks")]
+    [Slow(Part.Shipped)]
+    public Task The_pages_say_what_is_true(string part) => RunAsync("truths", $"{Port}", part);
+
+    [Fact]
+    [Slow(Part.Shipped)]
+    [DetectsFailures]
+    public async Task A_forecast_a_bucket_mail_and_ordered_certificates_work_through_their_pages()
+    {
+        Assert.SkipUnless(
+            File.Exists(Path.Combine(SourceTree.Root, ".cache/seaweedfs/bin/weed")), "needs scripts/conda.sh");
+
+        await BringBackAsync(await RunAsync("outside", $"{Port}"));
     }
 
     [Fact]
@@ -47,10 +58,19 @@ public sealed class DashboardWorkTests(Lab lab) : LabTest
         await web.RunAsync("source-settings", [Name, git.SshUrl, GiteaRepository.Base]);
     }
 
-    private async Task<string> RunAsync(string program)
+    private async Task BringBackAsync(string printed)
+    {
+        var lost = printed.Trim();
+        (await lab.ScriptAsync("heal", lost)).Succeeded();
+        (await lab.ScriptAsync("start", lost)).Succeeded();
+        await Wait.UntilAsync("the machine to be back", async () => (await lab.OrcListAsync("node", "ls"))
+            .Any(node => Lab.Text(node!, "hostname") == lost && Lab.Text(node!, "status") == "NODE_READY"));
+    }
+
+    private async Task<string> RunAsync(string program, params string[] more)
     {
         (await lab.PushAsync(Image)).Succeeded();
         await using var web = await WebPrograms.EnableAsync(lab);
-        return await web.RunAsync(program, [Name, $"{Lab.Registry}/{Image}"]);
+        return await web.RunAsync(program, [Name, $"{Lab.Registry}/{Image}", .. more]);
     }
 }

@@ -25,7 +25,7 @@ async function backUp(page: Page): Promise<void> {
   await cardOf(page, "Backups").getByRole("row").nth(2).waitFor();
   await write("ruined");
   await act(page, "Verify", {}, `orc volume backup verify ${volume}`);
-  await finish(page, /\d files?, /);
+  await finish(page, "Its files have");
   await inspect(page, "volume", "Scheduled");
 }
 
@@ -37,12 +37,12 @@ async function restore(page: Page): Promise<void> {
   await awaitRefusal(page, `"${stack}_copy" to confirm`);
   await press(page, "Cancel");
   await act(page, "Restore", { confirmName }, `orc volume backup restore ${volume}`);
-  await finish(page, /\d files?, /);
+  await finish(page, "Its files have");
   await awaitFound(page, "precious");
 }
 
 async function move(page: Page): Promise<void> {
-  const home = await cardOf(page, "Files").getByRole("link").innerText();
+  const home = await cardOf(page, "Files").getByRole("link").first().innerText();
   const to = home === "agent1" ? "agent2" : "agent1";
   await awaitText(cardOf(page, "Files"), `${stack}/notes.1`);
   const held = new Promise<Route>((resolve) => page.route("**/MoveVolume", resolve));
@@ -59,8 +59,10 @@ async function move(page: Page): Promise<void> {
 async function backUpCluster(page: Page): Promise<void> {
   await page.goto(`${url}#/cluster`);
   await act(page, "Schedule", plan, "orc cluster backup schedule /mnt/backups");
+  await finish(page, "on the same disk");
   await act(page, "Back up now", {}, "orc cluster backup now");
   await act(page, "Schedule", { keep: "1", confirmName: "cluster" }, "--keep 1");
+  await finish(page, "on the same disk");
   await inspect(page, "cluster", "The last one was made");
   await act(page, "End schedule", { confirmName: "cluster" }, "orc cluster backup schedule --off");
   await awaitText(page, "No regular backup");

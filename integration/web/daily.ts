@@ -39,7 +39,7 @@ async function createSecret(page: Page): Promise<void> {
     .setInputFiles({ name: "key", mimeType: "text/plain", buffer: Buffer.from([0, 255]) });
   await page.locator("dialog textarea").waitFor({ state: "detached" });
   await send(page, { confirmName: secret }, "--replace");
-  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await finish(page, "keeps the old content");
 }
 
 async function readLog(page: Page): Promise<void> {

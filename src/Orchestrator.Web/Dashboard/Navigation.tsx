@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { callApi } from "./api/client";
 import { clusterStore } from "./api/cluster";
-import { loginStore, setToken } from "./api/session";
+import { endStore, loginStore, setToken, tokenStore } from "./api/session";
 import { discardDrafts, draftChanges, listDrafts } from "./editing/drafts";
 import { maySee, screens } from "./screens";
 import { Search } from "./search/Search";
@@ -112,7 +112,16 @@ function LogOut() {
 
 // A pasted token is only forgotten, because a program may still need it.
 async function logOut(): Promise<void> {
-  if (loginStore.value && loginStore.value.kind !== "LOGIN_KIND_TOKEN")
-    await callApi("Auth/LogOut", {}, AbortSignal.timeout(3000)).catch(() => {});
+  const isSession = loginStore.value && loginStore.value.kind !== "LOGIN_KIND_TOKEN";
+  const ending = isSession ? callApi("Auth/LogOut", {}, AbortSignal.timeout(3000)) : Promise.resolve();
+  const livesOn = await ending.then(
+    () => false,
+    () => tokenStore.value !== "",
+  );
   setToken("");
+  if (livesOn)
+    endStore.set(
+      "This browser has forgotten your session, but the server did not answer. " +
+        "The session lives until it expires, or until you revoke it on the page Access.",
+    );
 }

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { clusterStore } from "../api/cluster";
+import { Advice } from "../ui/Advice";
 import { Ago, Badge, Prose } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
 import { type Alert, isOutage } from "./groups";
@@ -19,12 +20,14 @@ export function Problem({ alert, cause }: { alert: Alert; cause?: Alert }) {
           <Badge tone={toneOf(alert)}>{isOutage(alert) ? "Outage" : "Warning"}</Badge> <Sentence alert={alert} />{" "}
           <small>
             · <Ago ms={alert.sinceMs} />
-            {alert.causedBy && !cause && `, after the loss of ${alert.causedBy}`}
+            {alert.causedBy &&
+              !cause &&
+              `, after the ${isDrained(alert.causedBy) ? "drain" : "loss"} of ${alert.causedBy}`}
             {alert.silenced && ", silenced"}
           </small>
         </p>
         <p class={showsRemedy ? "remedy open" : "remedy"}>
-          Remedy: <Prose text={alert.finding.remedy} />
+          Remedy: <Advice text={alert.finding.remedy} />
         </p>
       </div>
       <div class="row">
@@ -46,6 +49,12 @@ export function Problem({ alert, cause }: { alert: Alert; cause?: Alert }) {
         </span>
       </div>
     </div>
+  );
+}
+
+function isDrained(hostname: string): boolean {
+  return [...clusterStore.value.nodes.values()].some(
+    (node) => node.hostname === hostname && node.availability === "DRAIN" && node.status === "NODE_READY",
   );
 }
 

@@ -12,6 +12,7 @@ const db = partOf<Service>({
   stack: "shop",
   name: "db",
   history: [{ good: true }],
+  runs: [],
   rollout: { state: "ROLLOUT_PAUSED" },
   spec: { container: { mounts: [{ type: "VOLUME", source: "data" }] } },
 });

@@ -1,5 +1,6 @@
 import { clusterStore, type Service } from "../api/cluster";
 import { may } from "../api/session";
+import { findCrashed } from "../services/states";
 import { linkTo } from "../ui/route";
 import type { Alert } from "./groups";
 
@@ -47,6 +48,10 @@ function waysOutside({ finding, causedBy }: Alert): Ways {
       return [may("own") && ["See the channels", linkTo("channels")]];
     case "REMEDY_KIND_CHECK_IMAGE":
       return [["See new images", linkTo("images")]];
+    case "REMEDY_KIND_CHECK_SECRET":
+      return [may("secrets") && ["See the secrets", linkTo("secrets")]];
+    case "REMEDY_KIND_CHECK_ACCESS":
+      return [["See the access", linkTo("access")]];
     default:
       return [];
   }
@@ -54,7 +59,9 @@ function waysOutside({ finding, causedBy }: Alert): Ways {
 
 function waysAt(service: Service, { finding }: Alert): Ways {
   const { id, stack, name, rollout, history } = service;
-  const log: Ways[0] = may("logs", stack) && ["Read the log", linkTo("logs", { stack, source: id })];
+  // The lines of healthy replicas would bury those of the one that has crashed.
+  const crashed = finding.subject === "route" ? undefined : findCrashed(service);
+  const log: Ways[0] = may("logs", stack) && ["Read the log", linkTo("logs", { stack, source: crashed?.id ?? id })];
   const edit = (label: string): Ways[0] => may("deploy", stack) && [label, linkTo(`edit/${stack}`, { service: name })];
   const act = (label: string): Ways[0] =>
     may("operate", stack) && !service.spec?.job && [label, linkTo(`services/${id}`, { do: label })];

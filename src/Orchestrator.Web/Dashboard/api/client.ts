@@ -2,6 +2,7 @@ import { createParser } from "eventsource-parser";
 import { Risky, withConsent } from "./risks";
 import { endSession, tokenStore } from "./session";
 import type { AnswerOf, Method, RequestOf } from "./types";
+import { noteWarnings } from "./warnings";
 
 // The server sends a comment more often than this on a quiet stream.
 const silenceMs = 12_000;
@@ -21,12 +22,17 @@ export function describeError(error: unknown): string {
   return text.replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/[^.?]$/, "$&.");
 }
 
+/** Only the reads of a page have a signal. They never ask the user, and show their warnings themselves. */
 export async function callApi<M extends Method>(
   method: M,
   request: RequestOf<M>,
   signal?: AbortSignal,
 ): Promise<AnswerOf<M>> {
-  return withConsent(request, async (sent) => (await post(method, sent, signal)).json());
+  const send = async (sent: RequestOf<M>) => (await post(method, sent, signal)).json();
+  if (signal) return send(request);
+  const answer = await withConsent(request, send);
+  noteWarnings(answer);
+  return answer;
 }
 
 /** Reads a stream to its end. EventSource is of no use here, because it cannot send a token. */

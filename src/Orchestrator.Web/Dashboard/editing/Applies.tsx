@@ -3,7 +3,7 @@ import { callApi } from "../api/client";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall, usePoll } from "../api/useCall";
-import { RevertEffects } from "../history/RevertEffects";
+import { RevertEffects, toRevertCommand } from "../history/RevertEffects";
 import { Origin } from "../sources/marks";
 import { Action } from "../ui/Action";
 import { showControls } from "../ui/format";
@@ -59,14 +59,18 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
             tone="danger"
             confirmName={stack}
             title={`Return ${stack} to apply ${number}?`}
-            command={() => ["stack", "rollback", stack, "--to", `${number}`]}
-            run={() => revert(apply, later)}
+            command={(values) => toRevertCommand(stack, number, values)}
+            run={({ withData }) => revert(apply, later, !!withData)}
           >
-            {failed && <p>This apply has failed, and will probably fail again.</p>}
-            <RevertEffects stack={stack} number={number} />
-            {textVersion && <p>The stack also gets the files of that apply back.</p>}
-            <p>It undoes these later changes, so services that were added since are removed:</p>
-            <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
+            {(values) => (
+              <>
+                {failed && <p>This apply has failed, and will probably fail again.</p>}
+                <RevertEffects stack={stack} number={number} values={values} />
+                {textVersion && <p>The stack also gets the files of that apply back.</p>}
+                <p>It undoes these later changes, so services that were added since are removed:</p>
+                <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
+              </>
+            )}
           </Action>
         )}
       </div>
@@ -97,9 +101,9 @@ function Comparison({ stack, from, to }: { stack: string; from: string; to: stri
 }
 
 // The user has agreed only to the changes in the dialog.
-async function revert({ stack, number }: Apply, later: Apply[]): Promise<void> {
+async function revert({ stack, number }: Apply, later: Apply[], withData: boolean): Promise<void> {
   const { applies } = await callApi("Api/ListApplies", { stack });
   if (applies.at(-1)?.revision !== later.at(-1)?.revision)
     throw new Error("somebody has applied the stack meanwhile; close this dialog, and choose again");
-  await callApi("Api/RevertStack", { stack, number });
+  await callApi("Api/RevertStack", { stack, number, withData });
 }

@@ -5,7 +5,7 @@ import { Notice } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { linkTo } from "../ui/route";
 import { type Draft, draftChanges, readDraft, saveDraft } from "./drafts";
-import { followName } from "./names";
+import { changeDraft } from "./names";
 import { readText } from "./readText";
 import { ExistingStack, StackField } from "./StackField";
 import { usePlan } from "./usePlan";
@@ -18,12 +18,12 @@ export function ApplyPage() {
   draftChanges.use();
   const planning = usePlan(page, { mustBeKept: true });
   const [problem, setProblem] = useState("");
-  const current = () => readDraft(page) ?? (planning.applied || blank);
+  const { applied } = planning;
+  const current = () => readDraft(page) ?? (applied ? { ...applied, appliedTo: applied.stack } : blank);
   const draft = current();
   const change = (changes: Partial<Draft>) => {
     setProblem("");
-    const draft = current();
-    saveDraft(page, { ...draft, stack: followName(draft, changes.compose ?? draft.compose), ...changes });
+    saveDraft(page, changeDraft(current(), changes));
   };
   const open = (file?: File) =>
     file &&

@@ -1,11 +1,12 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { describeError } from "../api/client";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Result, useCall } from "../api/useCall";
 import { Empty, Loaded, Notice, Warnings } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { Prose } from "../ui/marks";
-import { linkTo, routeStore } from "../ui/route";
+import { dropQuery, linkTo, routeStore } from "../ui/route";
 import { Conflict } from "./Conflict";
 import { Drift } from "./Drift";
 import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./drafts";
@@ -16,6 +17,7 @@ import { projectOf } from "./project";
 import { QuickChange } from "./QuickChange";
 import { StoredConfigs, useOpenedConfigs } from "./StoredConfigs";
 import type { Texts } from "./settings";
+import { addStandby } from "./standbys";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
 
@@ -39,9 +41,12 @@ function Edit({ stack }: { stack: string }) {
   const result = useCall("Api/ExportStack", { stack, withText: true });
   const [wantsOwn, setWantsOwn] = useState<boolean>();
   const [present, stored] = [result.data, readDraft(`edit/${stack}`)];
-  if (!present && !(stored && result.error)) return <Loaded result={result}>{() => null}</Loaded>;
+  // The apply of a removed stack ends its draft before the stack is there, and its result must stay on the page.
+  const recalled = useRef<Original>(undefined);
+  if (stored && result.error) recalled.current = recall(stored);
+  if (!present && !recalled.current) return <Loaded result={result}>{() => null}</Loaded>;
   const original = present && originalOf(stack, present, stored ? !!stored.isOwn : (wantsOwn ?? hasOwnFile(present)));
-  const shown = original ?? (stored && recall(stored));
+  const shown = original ?? recalled.current;
   return (
     <>
       <Hints result={result} original={original} />
@@ -72,6 +77,7 @@ function DraftEditor({
   const { project, revision } = original;
   const page = `edit/${project.stack}`;
   const planning = usePlan(page, project);
+  const [problem, setProblem] = useState("");
   const draft = draftOf(original, stored);
   const env = projectOf(draft, project).files[".env"] ?? "";
   // This happens when an apply has succeeded, but its answer was lost.
@@ -89,6 +95,13 @@ function DraftEditor({
       compose: texts.compose,
       values: texts.env === env ? draft.values : { ...draft.values, ".env": texts.env },
     });
+  const { standby } = routeStore.use().query;
+  useEffect(() => {
+    if (!standby) return;
+    dropQuery("standby");
+    const add = async () => planning.makePlan(change({ compose: addStandby(draft.compose, project.stack, standby) }));
+    add().catch((error) => setProblem(describeError(error)));
+  }, [standby]);
   const configs = useOpenedConfigs(draft, original);
   const files = { ...configs, ...project.files };
   const resolve = (texts: Partial<Draft>) => {
@@ -100,6 +113,7 @@ function DraftEditor({
       {configs && Number(revision) > Number(draft.revision) && (
         <Conflict draft={draft} theirs={{ ...project, files }} lastEdit={lastEdit} resolve={resolve} />
       )}
+      <Warnings texts={problem ? [problem] : []} />
       <QuickChange
         key={routeStore.value.query.service}
         texts={{ compose: draft.compose, env }}

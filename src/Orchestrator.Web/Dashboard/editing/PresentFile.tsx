@@ -58,7 +58,7 @@ export function PresentFile({ stack, result }: { stack: string; result: Result<P
               <Source key={name} name={name} text={text} />
             ))}
             {!seesValues && <p class="foot muted">Only deployers see the values that are marked (hidden).</p>}
-            {may("deploy", stack) && !whole && hasOwnFile(present) && (
+            {may("deploy", stack) && !whole && hasOwnFile(present) && present.textRevision === present.revision && (
               <p class="foot muted">
                 This is what runs now. Your own file, with its comments, appears with the values.
               </p>
@@ -70,13 +70,19 @@ export function PresentFile({ stack, result }: { stack: string; result: Result<P
   );
 }
 
+// After a rollback or a scaling, the user's own file no longer says what runs.
+function findRunningText(present: Present): Present["text"] {
+  return hasOwnFile(present) && present.textRevision === present.revision ? present.text : undefined;
+}
+
 function composeOf(present: Present): string {
-  return present.text && hasOwnFile(present) ? present.text.compose : present.compose;
+  return findRunningText(present)?.compose ?? present.compose;
 }
 
 // The first lines of an export matter only to its apply.
 function filesOf(present: Present): Files {
-  if (present.text && hasOwnFile(present)) return allFilesOf(startOf(present.text));
+  const text = findRunningText(present);
+  if (text) return allFilesOf(startOf(text));
   return allFilesOf({ compose: present.compose.replace(/^(#.*\n)+/, "").replace(/^x-orc-keep: true\n/m, "") });
 }
 

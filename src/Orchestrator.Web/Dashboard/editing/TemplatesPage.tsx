@@ -3,6 +3,7 @@ import { listStacks } from "../api/cluster";
 import { Icon } from "../ui/Icon";
 import { Empty } from "../ui/Loaded";
 import { Page } from "../ui/layout";
+import { Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { type Draft, draftChanges, readDraft, saveDraft } from "./drafts";
 import { findFreeName } from "./names";
@@ -26,7 +27,9 @@ export function TemplatesPage({ id }: { id: string }) {
             <h2>
               <a href={linkTo(`templates/${one.name}`)}>{one.title}</a>
             </h2>
-            <p class="muted">{describeTemplate(one)}</p>
+            <p class="muted">
+              <Prose text={describeTemplate(one)} />
+            </p>
             <div class="row">
               {[...readSettings({ compose: one.compose, env: "" }).keys()].map((service) => (
                 <code key={service}>{service}</code>
@@ -61,7 +64,14 @@ function TemplatePage({ template }: { template: Template }) {
     return planning.makePlan(planned);
   };
   return (
-    <Page title={template.title} about={describeTemplate(template)}>
+    <Page
+      title={template.title}
+      about={
+        <span>
+          <Prose text={describeTemplate(template)} />
+        </span>
+      }
+    >
       <Workbench page={page} draft={draft} change={change} planning={{ ...planning, makePlan }} asked={variables}>
         <div class="filters">
           <StackField stack={draft.stack} onChange={(stack) => change({ stack })} />

@@ -14,9 +14,11 @@ export interface Draft {
   values: Record<string, string | null>;
   /** The stack's further files when the edit began. They end with the tab, too. */
   baseFiles?: Record<string, string>;
+  /** The stack that has got these further files. No other stack may get its passwords. */
+  appliedTo?: string;
 }
 
-interface Stored extends Omit<Draft, "values" | "baseFiles"> {
+interface Stored extends Omit<Draft, "values" | "baseFiles" | "appliedTo"> {
   user: string;
   /** The path of the page that has the draft. */
   page: string;
@@ -59,7 +61,8 @@ export function readDraft(page: string): Draft | undefined {
   return own?.compose && Object.keys(own.values).length > 0 ? own : undefined;
 }
 
-export function saveDraft(page: string, { values, baseFiles, stack, compose, base, revision, isOwn }: Draft): void {
+export function saveDraft(page: string, draft: Draft): void {
+  const { values, baseFiles, appliedTo, stack, compose, base, revision, isOwn } = draft;
   if (!loginStore.value) return;
   const [key, stored] = [
     keyOf(page),
@@ -67,10 +70,10 @@ export function saveDraft(page: string, { values, baseFiles, stack, compose, bas
   ];
   try {
     localStorage.setItem(key, JSON.stringify(stored));
-    sessionStorage.setItem(key, JSON.stringify({ ...stored, values, baseFiles }));
+    sessionStorage.setItem(key, JSON.stringify({ ...stored, values, baseFiles, appliedTo }));
     unstored.delete(key);
   } catch {
-    unstored.set(key, { ...stored, values, baseFiles });
+    unstored.set(key, { ...stored, values, baseFiles, appliedTo });
   }
   announce();
 }

@@ -5,6 +5,12 @@ export function followName({ stack, compose }: Pick<Draft, "stack" | "compose">,
   return !stack || stack === nameIn(compose) ? nameIn(next) : stack;
 }
 
+/** Changes a draft. The files of an applied stack stay behind when the draft gets another name. */
+export function changeDraft(draft: Draft, changes: Partial<Draft>): Draft {
+  const next = { ...draft, stack: followName(draft, changes.compose ?? draft.compose), ...changes };
+  return next.appliedTo && next.appliedTo !== next.stack ? { ...next, values: {}, appliedTo: undefined } : next;
+}
+
 /** A template has new passwords, so it must not propose to replace a stack that exists. */
 export function findFreeName(wanted: string, taken: string[]): string {
   let name = wanted;

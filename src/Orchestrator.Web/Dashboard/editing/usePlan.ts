@@ -1,7 +1,9 @@
 import { useState } from "preact/hooks";
 import { callApi } from "../api/client";
 import { refreshAll } from "../api/useCall";
+import { collectWarnings } from "../api/warnings";
 import type { Planned } from "../stacks/PlanView";
+import type { Values } from "../ui/Form";
 import { type Draft, readDraft, removeDraft } from "./drafts";
 import { projectOf, type Start } from "./project";
 import { makeRandomText } from "./random";
@@ -11,6 +13,7 @@ export type Planning = ReturnType<typeof usePlan>;
 interface State extends Planned {
   draft: Draft;
   applied?: string;
+  told?: string[];
 }
 
 /** Plans and applies the draft of a page. */
@@ -29,12 +32,13 @@ export function usePlan(page: string, start: Start) {
     const expected = { expectedRevision: plan.revision, expectedImages: plan.images, requestId: makeRandomText() };
     setState({ draft, plan, project: { ...project, ...expected } });
   };
-  const apply = async () => {
+  const apply = async ({ rehearse }: Values) => {
     if (!state) return;
-    const { revision } = await callApi("Api/ApplyCompose", state.project).finally(refreshAll);
+    const request = { ...state.project, rehearses: !!rehearse };
+    const [{ revision }, told] = await collectWarnings(() => callApi("Api/ApplyCompose", request).finally(refreshAll));
     const now = readDraft(page);
     if (now && isSame(now, state.draft)) removeDraft(page);
-    setState({ ...state, applied: revision });
+    setState({ ...state, applied: revision, told });
   };
   // A plan holds only for the texts from which it was made. Its progress stays until the next edit.
   const planFor = (draft: Draft) => {

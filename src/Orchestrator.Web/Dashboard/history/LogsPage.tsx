@@ -33,6 +33,7 @@ export function LogsPage() {
         <QuerySelect
           label="Stack"
           name="stack"
+          resets="source"
           options={[["", "All"], ...stacks.map((name): [string, string] => [name, name])]}
         />
         <QuerySelect

@@ -11,7 +11,7 @@ import { Empty, Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Diff, Prose, type Tone } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
-import { RevertEffects } from "./RevertEffects";
+import { RevertEffects, toRevertCommand } from "./RevertEffects";
 import { foldRepeats, type Repeated } from "./repeats";
 
 const limit = 500;
@@ -119,11 +119,15 @@ function Entry({ event }: { event: Repeated }) {
             tone="danger"
             confirmName={stack}
             title={`Return ${stack} to apply ${apply - 1}?`}
-            command={() => ["stack", "rollback", stack, "--to", `${apply - 1}`]}
-            run={() => revert(event)}
+            command={(values) => toRevertCommand(stack, apply - 1, values)}
+            run={({ withData }) => revert(event, !!withData)}
           >
-            <RevertEffects stack={stack} number={apply - 1} />
-            <p>It undoes this apply and all later ones, so services that were added since are removed.</p>
+            {(values) => (
+              <>
+                <RevertEffects stack={stack} number={apply - 1} values={values} />
+                <p>It undoes this apply and all later ones, so services that were added since are removed.</p>
+              </>
+            )}
           </Action>
         )}
       </div>
@@ -132,9 +136,9 @@ function Entry({ event }: { event: Repeated }) {
 }
 
 // A stack that was removed and applied again counts from 1, so the number alone could name another apply.
-async function revert({ stack, apply, atMs }: Message<"ClusterEvent">): Promise<void> {
+async function revert({ stack, apply, atMs }: Message<"ClusterEvent">, withData: boolean): Promise<void> {
   const { applies } = await callApi("Api/ListApplies", { stack });
   if (!applies.some((kept) => kept.number === apply - 1 && Number(kept.atMs) <= Number(atMs)))
     throw new Error("the cluster does not keep that apply any more");
-  await callApi("Api/RevertStack", { stack, number: apply - 1 });
+  await callApi("Api/RevertStack", { stack, number: apply - 1, withData });
 }

@@ -10,7 +10,7 @@ import { RareWork } from "../ui/RareWork";
 import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
 import { deletesBackups, readClusterPlan, refuseChanged, toPlanWords } from "../volumes/plans";
-import { Rehearsals } from "../volumes/Rehearsals";
+import { Rehearsals, RehearseNow } from "../volumes/Rehearsals";
 import { RegistryLogins } from "./RegistryLogins";
 
 const schedule = ["cluster", "backup", "schedule"];
@@ -18,6 +18,7 @@ const oldAuthority =
   "The CA has changed since the last backup, so workers would refuse a restored cluster. Back up now.";
 
 export function ClusterPage() {
+  const known = useCall("Api/ListStacks", {}, 10_000);
   return (
     <Page
       title="Cluster"
@@ -29,8 +30,11 @@ export function ClusterPage() {
           {({ data }) => <NewestBackups data={data} />}
         </Loaded>
       </Card>
-      <Card title="Rehearsals of backups">
-        <Loaded result={useCall("Api/ListStacks", {}, 10_000)}>{({ stacks }) => <Rehearsals stacks={stacks} />}</Loaded>
+      <Card
+        title="Rehearsals of backups"
+        actions={!!known.data?.stacks.length && <RehearseNow stacks={known.data.stacks} />}
+      >
+        <Loaded result={known}>{({ stacks }) => <Rehearsals stacks={stacks} />}</Loaded>
       </Card>
       <RegistryLogins />
       <Settings />
@@ -60,6 +64,11 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
     const record = await callApi("Api/ScheduleBackups", { now: true });
     if (!record.plan) throw new Error("somebody has ended the schedule meanwhile");
     if (record.failed) throw new Error(record.failed.error);
+    const { schedules } = await callApi("Api/ListVolumeBackups", {});
+    const failed = schedules.flatMap(({ volume, record: own }) =>
+      own?.failed ? `${volume}: ${own.failed.error}` : [],
+    );
+    if (failed.length > 0) throw new Error(`the state is saved, but not ${failed.join("; ")}`);
   };
   return (
     <>

@@ -8,6 +8,7 @@ import { hasEnded } from "../services/states";
 import { Loaded } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge } from "../ui/marks";
+import { linkTo } from "../ui/route";
 import { type Column, Table, textColumn } from "../ui/Table";
 import { MachineTable } from "./MachineTable";
 
@@ -29,7 +30,11 @@ export function MachinesPage() {
 
 function Servers() {
   const columnsOf = (info: AnswerOf<"Api/GetClusterInfo">): Column<Message<"ServerMember">>[] => [
-    textColumn("Server", (server) => server.hostname),
+    textColumn(
+      "Server",
+      (server) => server.hostname,
+      (server) => linkTo(`machine/${server.hostname}`),
+    ),
     {
       title: "State",
       cell: ({ id }) =>

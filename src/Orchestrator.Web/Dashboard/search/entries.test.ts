@@ -55,7 +55,7 @@ test("each kind of object is listed, also a stack without services", () => {
   const entries = entriesFor("USER_ROLE_VIEWER", "", lists);
   assert.equal(
     [...new Set(entries.map(({ kind }) => kind))].sort().join(" "),
-    "action channel machine replica route secret service source stack user volume",
+    "action channel forecast machine replica route secret service source stack user volume",
   );
   assert.ok(entries.some(({ link }) => link === "#/stacks/bare"));
 });

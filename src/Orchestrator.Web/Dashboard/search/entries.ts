@@ -11,6 +11,7 @@ import type { Entry } from "./rank";
 export interface Lists {
   stacks?: Message<"Stack">[];
   volumes?: Message<"ClusterVolume">[];
+  trash?: Message<"ReplacedFiles">[];
   schedules?: Message<"VolumeSchedule">[];
   secrets?: Message<"SecretStatus">[];
   sources?: Message<"SourceStatus">[];
@@ -32,6 +33,12 @@ export function listEntries(lists: Lists): Entry[] {
     ...[...replicas.values()].filter((replica) => !hasEnded(replica)).flatMap(ofReplica),
     ...[...nodes.values()].flatMap(ofMachine),
     ...(lists.volumes ?? []).flatMap((volume) => ofVolume(volume, lists)),
+    ...[...new Set(lists.trash?.map(({ volume }) => volume))].map((volume) => ({
+      kind: "trash",
+      title: volume,
+      detail: "in the trash",
+      link: linkTo("volumes", { volume }),
+    })),
     ...(lists.secrets ?? []).flatMap(({ secret }) => (secret && !secret.stack ? ofSharedSecret(secret.name) : [])),
     ...(lists.stacks ?? []).flatMap(({ name, spec }) => (spec?.secrets ?? []).map((own) => ofOwnSecret(name, own))),
     ...(lists.sources ?? []).flatMap(({ source }) => (source ? ofSource(source) : [])),
@@ -113,6 +120,7 @@ function ofMachine({ hostname, availability, description }: Message<"Node">): En
   const page = `machine/${hostname}`;
   return [
     { kind: "machine", title: hostname, detail: description?.address, link: linkTo(page) },
+    { kind: "forecast", title: `Forecast for ${hostname}`, detail: "what its loss would cost", link: linkTo(page) },
     ...actions(
       page,
       [may("operate") && availability !== "DRAIN", `Drain ${hostname}`, `node drain ${hostname}`],

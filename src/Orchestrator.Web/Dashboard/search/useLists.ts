@@ -10,6 +10,7 @@ export function useLists(): { lists: Lists; isLoading: boolean; failed: string[]
   const results = {
     stacks: useList("Api/ListStacks", {}, true),
     volumes: useList("Api/ListVolumes", {}, true),
+    trash: useList("Api/ListReplacedFiles", {}, may("view")),
     backups: useList("Api/ListVolumeBackups", {}, true),
     secrets: useList("Api/ListSecrets", {}, may("secrets")),
     sources: useList("GitSources/ListSources", {}, true),
@@ -19,6 +20,7 @@ export function useLists(): { lists: Lists; isLoading: boolean; failed: string[]
   const lists = {
     stacks: results.stacks.data?.stacks,
     volumes: results.volumes.data?.volumes,
+    trash: results.trash.data?.files,
     schedules: results.backups.data?.schedules,
     secrets: results.secrets.data?.secrets,
     sources: results.sources.data?.sources,

@@ -4,6 +4,7 @@ import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action } from "../ui/Action";
+import { DryRun } from "../ui/DryRun";
 import { Field, type Values } from "../ui/Form";
 import { LinesField, TextField } from "../ui/fields";
 import { Loaded, Notice } from "../ui/Loaded";
@@ -13,45 +14,32 @@ import { linkTo } from "../ui/route";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
 import { encodeBase64 } from "../ui/words";
 
-type Secret = Message<"Secret"> & { usedBy: string[] };
+type Secret = Message<"Secret"> & Pick<Message<"SecretStatus">, "usedBy" | "clusterUse" | "isSetElsewhere">;
 
-const bytesMost = 1024 ** 2;
-
-// The servers use these secrets themselves, and other settings change them.
-const ownUses = [
-  [/^cluster-backup-/, "The cluster's backups"],
-  [/^cluster-alert-/, "An alert channel"],
-  [/^acme[-.]/, "Ordered certificates"],
-] as const;
-
-function findOwnUse({ stack, name }: Pick<Secret, "stack" | "name">): string | undefined {
-  return ownUses.find(([pattern]) => !stack && pattern.test(name))?.[1];
-}
+const bytesMost = 500 * 1024;
 
 const columns: Column<Secret>[] = [
   textColumn("Name", ({ name, stack, newest }) => (stack || newest ? name : `${name} (earlier content)`)),
   textColumn("Belongs to", (secret) => secret.stack || "The cluster"),
   {
     title: "Used by",
-    cell: ({ stack, name, usedBy }) => (
+    cell: ({ clusterUse, usedBy }) => (
       <span class="row">
         {usedBy.map((id) => (
           <a key={id} href={linkTo(`services/${id}`)}>
             {id}
           </a>
         ))}
-        {usedBy.length === 0 && (findOwnUse({ stack, name }) ?? "No service")}
+        {clusterUse.replace(/^t/, "T") || (usedBy.length === 0 && "No service")}
       </span>
     ),
   },
   timeColumn("Made", (secret) => secret.createdMs),
-  actionColumn(
-    (secret) =>
-      secret.kind === "SECRET" &&
-      secret.newest &&
-      !findOwnUse(secret) &&
-      may("secrets") && <SecretActions secret={secret} />,
-  ),
+  actionColumn((secret) => {
+    if (secret.lasting) return <GeneratedActions secret={secret} />;
+    const isOpen = secret.kind === "SECRET" && secret.newest && !secret.isSetElsewhere;
+    return isOpen && may(secret.clusterUse ? "own" : "secrets") && <SecretActions secret={secret} />;
+  }),
 ];
 
 export function SecretsPage() {
@@ -90,7 +78,7 @@ function List({ kind, empty }: { kind: Secret["kind"]; empty: string }) {
     <Loaded result={useCall("Api/ListSecrets", { kind })}>
       {({ secrets }) => (
         <Table
-          rows={secrets.flatMap(({ secret, usedBy }) => (secret ? [{ ...secret, usedBy }] : []))}
+          rows={secrets.flatMap(({ secret, ...status }) => (secret ? [{ ...status, ...secret }] : []))}
           columns={columns}
           keyOf={({ stack, name, version }) => `${stack}/${name}/${version}`}
           empty={empty}
@@ -100,7 +88,7 @@ function List({ kind, empty }: { kind: Secret["kind"]; empty: string }) {
   );
 }
 
-function SecretActions({ secret: { name, usedBy, labels, template } }: { secret: Secret }) {
+function SecretActions({ secret: { name, clusterUse, labels, template } }: { secret: Secret }) {
   const kept = Object.entries(labels).flatMap(([label, value]) => ["--label", `${label}=${value}`]);
   return (
     <>
@@ -123,6 +111,7 @@ function SecretActions({ secret: { name, usedBy, labels, template } }: { secret:
         }
       >
         <p>The present content is lost. Services get the new one when their stack is applied again.</p>
+        {clusterUse && <Notice tone="warn">The new content counts at once for {clusterUse}.</Notice>}
         <p>
           <Prose text="To do that here, edit the stack, delete `x-orc-keep` below this secret, and apply." />
         </p>
@@ -137,16 +126,55 @@ function SecretActions({ secret: { name, usedBy, labels, template } }: { secret:
         run={() => callApi("Api/RemoveSecret", { name })}
       >
         <p>Its content is lost.</p>
-        {usedBy.length > 0 && <Notice tone="warn">It cannot be removed while {usedBy.join(", ")} uses it.</Notice>}
+        {clusterUse && <Notice tone="warn">It is needed for {clusterUse}.</Notice>}
+        <DryRun method="DryRuns/RemoveSecret" request={{ name }} />
       </Action>
     </>
+  );
+}
+
+function GeneratedActions({ secret: { stack, name, usedBy } }: { secret: Secret }) {
+  const id = `${stack}/${name}`;
+  if (usedBy.length > 0)
+    return (
+      may("deploy", stack) && (
+        <Action
+          label="Rotate"
+          tone="danger"
+          confirmName={name}
+          title={`Give ${id} a new value?`}
+          command={() => ["secret", "rotate", id]}
+          run={() => callApi("Api/RotateSecret", { stack, name })}
+        >
+          <p>
+            The replicas of {usedBy.join(", ")} are replaced. A database keeps the old password until you change it
+            there.
+          </p>
+        </Action>
+      )
+    );
+  return (
+    may("secrets", stack) && (
+      <Action
+        label="Remove"
+        tone="danger"
+        confirmName={name}
+        title={`Remove the generated secret ${id}?`}
+        command={() => ["secret", "rm", id]}
+        run={() => callApi("Api/RemoveSecret", { name: id })}
+      >
+        <p>Its value is lost, and the next apply makes another one. Data that needs this one becomes useless.</p>
+        <DryRun method="DryRuns/RemoveSecret" request={{ name: id }} />
+      </Action>
+    )
   );
 }
 
 function ContentFields() {
   const [file, setFile] = useState({ content: "", problem: "" });
   const open = async (chosen?: File) => {
-    if (chosen && chosen.size > bytesMost) setFile({ content: "", problem: "This file is too large for a secret." });
+    if (chosen && chosen.size > bytesMost)
+      setFile({ content: "", problem: "This file is too large. A secret may have 500 KiB." });
     else setFile({ content: chosen ? encodeBase64(new Uint8Array(await chosen.arrayBuffer())) : "", problem: "" });
   };
   return (

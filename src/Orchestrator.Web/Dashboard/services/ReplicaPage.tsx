@@ -51,6 +51,8 @@ export function ReplicaPage({ id }: { id: string }) {
       </Page>
     );
   const service = clusterStore.value.services.get(replica.serviceId);
+  const known = clusterStore.value.nodes.get(replica.nodeId)?.description?.gpus ?? [];
+  const gpus = replica.gpus.map((position) => known[position] ?? `number ${position}`);
   const about = (
     <>
       <StateBadge state={stateOfReplica(replica)} />
@@ -71,6 +73,7 @@ export function ReplicaPage({ id }: { id: string }) {
           {({ nodes, size }) => (
             <>
               <p>In the ranking, {size}.</p>
+              {gpus.length > 0 && <p>Its GPUs are {gpus.join(", ")}.</p>}
               <Table rows={nodes} columns={columns} keyOf={(node) => node.nodeId} empty="The cluster has no workers." />
             </>
           )}

@@ -3,7 +3,7 @@ import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Metric, subjectOf, type UsageOf } from "../api/usage";
 import { formatBytes, formatNumber } from "../ui/format";
-import { Prose } from "../ui/marks";
+import { Ago, Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { actionColumn, type Column, numberColumn, Table, textColumn, timeColumn } from "../ui/Table";
 import { detailOf, hasEnded, StateBadge, stateOfReplica, statusOf } from "./states";
@@ -27,6 +27,12 @@ export function ReplicaTable({ replicas, usage, sortBy }: { replicas: Replica[];
           <StateBadge state={stateOfReplica(replica)} />
           <small class="detail">
             <Prose text={detailOf(replica)} />
+            {hasEnded(replica) && Number(replica.observed?.finishedMs) > 0 && (
+              <>
+                {" "}
+                (ended <Ago ms={replica.observed?.finishedMs} />)
+              </>
+            )}
           </small>
         </>
       ),

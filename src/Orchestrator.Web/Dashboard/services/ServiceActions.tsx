@@ -3,6 +3,7 @@ import { callApi } from "../api/client";
 import { clusterStore, listServices, type Service } from "../api/cluster";
 import { may } from "../api/session";
 import { Action } from "../ui/Action";
+import { DryRun } from "../ui/DryRun";
 import { Field, type Values } from "../ui/Form";
 import { formatTime } from "../ui/format";
 import { Notice } from "../ui/Loaded";
@@ -21,6 +22,17 @@ export function ServiceActions({ service, report }: { service: Service; report?:
   if (!may("operate", stack) || service.removing || service.run) return null;
   return (
     <>
+      {service.stopped && (
+        <Action
+          label="Start"
+          tone="primary"
+          title={`Start ${id}?`}
+          command={() => ["compose", "-p", stack, "start", name]}
+          run={() => callApi("Api/StartStack", { name: stack, services: [name] })}
+        >
+          <p>It gets the number of replicas that it had.</p>
+        </Action>
+      )}
       {spec?.job && !service.stopped && (
         <Action
           label="Run now"
@@ -61,6 +73,7 @@ export function ServiceActions({ service, report }: { service: Service; report?:
               The next apply of a file with this service starts it again.
             </p>
             <Dependents service={service} />
+            <DryRun method="DryRuns/RemoveService" request={{ service: id }} />
           </Action>
         </>
       )}
@@ -130,10 +143,7 @@ function Steering({ service, report }: { service: Service; report?: Report }) {
             <input type="number" name="count" min={0} defaultValue={`${service.spec?.replicas}`} required />
           </Field>
           {spec.replicas <= 1 && sharesFiles(service) && (
-            <p class="notice warn">
-              Replicas on one machine write to the same files, which destroys a database. Those on other machines begin
-              without these files.
-            </p>
+            <p class="notice warn">The replicas write to the same files, which destroys a database.</p>
           )}
         </Action>
       )}

@@ -36,6 +36,9 @@ export function ServicePage({ id }: { id: string }) {
       <span>{service?.spec?.container?.image}</span>
       <a href={linkTo(`stacks/${stack}`)}>Stack</a>
       <a href={linkTo("timeline", { stack })}>Timeline</a>
+      {!!service?.spec?.http.length && may("logs", stack) && (
+        <a href={linkTo("logs", { stack, source: id, show: "requests" })}>Requests</a>
+      )}
     </>
   );
   const http = service?.spec?.http.length ? (["requests", "latency"] as const) : [];
@@ -121,6 +124,7 @@ function Summary({ service, usage }: { service: Service; usage: UsageOf }) {
         </Tile>
         <Tile label="Memory" value={formatBytes(usage(`service:${service.id}`, "memory"))}>
           {bytes ? `limit ${formatBytes(bytes)} for each replica` : "no limit"}
+          {service.size && `, measured peak ${formatBytes(Number(service.size.bytes))}`}
         </Tile>
       </div>
       <Warnings

@@ -17,6 +17,8 @@ export function settingsOf(spec: Message<"ServiceSpec">, showsValues: boolean): 
     ["Image", [image, imageDigest.slice(0, 19)]],
     ["Command", [[...entrypoint, ...command].map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ")]],
     ["Variables", variables.sort()],
+    ["Secret variables", Object.keys(spec.container?.secretEnvironment ?? {}).sort()],
+    ["GPUs", [spec.container?.gpus ?? ""]],
     ["Mounts", mounts.map(describeMount)],
     ["Ports", spec.ports.map(describePort)],
     ["Routes", spec.http.map(describeRoute)],
@@ -42,8 +44,9 @@ export function limitsOf({ spec }: Service, replicas: number): Limits {
   return { label, cpu: total(spec?.limits?.nanoCpus) / 1e9, memory: total(spec?.limits?.memoryBytes) };
 }
 
-function describeMount({ type, source, target, readOnly }: Message<"MountSpec">): string {
-  return `${type === "TMPFS" ? "tmpfs" : source || "unnamed volume"} → ${target}${readOnly ? " (read-only)" : ""}`;
+function describeMount({ type, source, target, readOnly, sharedVolume }: Message<"MountSpec">): string {
+  const notes = `${readOnly ? " (read-only)" : ""}${sharedVolume ? " (shared by all machines)" : ""}`;
+  return `${type === "TMPFS" ? "tmpfs" : source || "unnamed volume"} → ${target}${notes}`;
 }
 
 function describePort({ hostIp, published, publishedSctp, target, protocol, mode }: Message<"PortSpec">): string {

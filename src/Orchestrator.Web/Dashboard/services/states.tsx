@@ -1,4 +1,4 @@
-import { clusterStore, type Service } from "../api/cluster";
+import { clusterStore, replicasOf, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import { formatEnum } from "../ui/format";
 import { Badge, type Tone } from "../ui/marks";
@@ -55,6 +55,11 @@ export function hasEnded(replica: Message<"Replica">): boolean {
 
 export function hasFailed({ observed }: Message<"Replica">): boolean {
   return observed?.state === "FAILED" || observed?.state === "REJECTED";
+}
+
+/** Returns the newest replica of the service that has crashed, whose log has the cause. */
+export function findCrashed(service: Service): Message<"Replica"> | undefined {
+  return replicasOf(service).find(({ observed }) => observed?.state === "FAILED");
 }
 
 export function stateOfService({ status }: Service): State {

@@ -7,7 +7,7 @@ import { CheckField } from "../ui/fields";
 import { linkTo } from "../ui/route";
 import { SourceFields } from "./SourceFields";
 import { SourceKeys } from "./SourceKeys";
-import { readSource, toSourceCommand } from "./settings";
+import { mergeSettings, readSource, toSourceCommand } from "./settings";
 import { describeRef, mayOnSource, type Source } from "./states";
 
 export function AddSource() {
@@ -37,9 +37,12 @@ export function SourceEdits({ source }: { source: Source }) {
   const isNew = !source.stacks.some((stack) => stack.owned);
   if (!mayOnSource("deploy", source) && !(isNew && mayAnywhere("deploy"))) return null;
   const change = async (values: Values) => {
-    const changed = (await callApi("GitSources/UpdateSource", readSource(values, source))).source;
+    const { sources } = await callApi("GitSources/ListSources", {});
+    const newest = sources.find((each) => each.source?.name === source.name)?.source ?? source;
+    const request = readSource(mergeSettings(values, source.settings, newest.settings), newest);
+    const changed = (await callApi("GitSources/UpdateSource", request)).source;
     const keysOf = (one?: Source) => `${one?.keys?.deployKey} ${one?.keys?.hostKeys}`;
-    return keysOf(changed) !== keysOf(source) && welcome(changed);
+    return keysOf(changed) !== keysOf(newest) && welcome(changed);
   };
   return (
     <>

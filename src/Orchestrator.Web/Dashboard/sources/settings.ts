@@ -103,6 +103,13 @@ export function readSource(values: Values, known?: Source): RequestOf<"GitSource
   return { name, settings, token, hostKey: text("host-key"), ...update };
 }
 
+/** Keeps what a colleague has changed since the dialog was opened, unless the user has changed the same setting. */
+export function mergeSettings(values: Values, seen?: Settings, newest?: Settings): Values {
+  const [before, now] = [showSettings(seen), showSettings(newest)];
+  const untouched = Object.entries(now).filter(([name]) => (values[name] ?? "").trim() === before[name]?.trim());
+  return { ...values, ...Object.fromEntries(untouched) };
+}
+
 /** Names only the settings that differ from the known ones. */
 export function toSourceCommand(values: Values, known?: Source): string[] {
   const before = showSettings(known?.settings);

@@ -1,13 +1,12 @@
-import { useEffect, useRef, useState } from "preact/hooks";
-import { describeError, streamApi } from "../api/client";
-import { clusterStore, listServices } from "../api/cluster";
+import { useEffect, useRef } from "preact/hooks";
 import type { AnswerOf, Message, RequestOf } from "../api/types";
 import { Action } from "../ui/Action";
-import { Form } from "../ui/Form";
+import { Form, type Values } from "../ui/Form";
+import { CheckField } from "../ui/fields";
 import { formatCount, formatEnum } from "../ui/format";
-import { Notice, Warnings } from "../ui/Loaded";
-import { Badge, Command, Diff, Prose, type Tone } from "../ui/marks";
-import { linkTo } from "../ui/route";
+import { Warnings } from "../ui/Loaded";
+import { Badge, Command, Diff, type Tone } from "../ui/marks";
+import { Progress } from "./Progress";
 import { describeRemovals } from "./removals";
 
 export interface Planned {
@@ -22,21 +21,16 @@ const verbTones: Record<Message<"PlannedVerb">, Tone> = {
   REPLACE: "warn",
   REMOVE: "bad",
 };
-const verdicts: Record<Message<"VerdictState">, [Tone, string]> = {
-  VERDICT_STATE_WAITING: ["info", "Rolling out…"],
-  VERDICT_STATE_UP: ["good", "The stack is up."],
-  VERDICT_STATE_FAILED: ["bad", "The rollout has failed."],
-  VERDICT_STATE_STILL_WORKING: ["warn", "The rollout still goes on."],
-  VERDICT_STATE_WAITS_FOR_PERSON: ["warn", "The rollout waits for a person."],
-};
 
 interface Props extends Planned {
   /** The revision of the apply, once it is made. */
   applied?: string;
-  apply: () => Promise<unknown>;
+  /** The warnings of the apply that its plan has not had. */
+  told?: string[];
+  apply: (values: Values) => Promise<unknown>;
 }
 
-export function PlanView({ project: { stack }, plan, applied, apply }: Props) {
+export function PlanView({ project: { stack }, plan, applied, told = [], apply }: Props) {
   const top = useRef<HTMLParagraphElement>(null);
   const changes = plan.actions.filter(({ verb }) => verb !== "UNCHANGED");
   const same = plan.actions.length - changes.length;
@@ -47,7 +41,7 @@ export function PlanView({ project: { stack }, plan, applied, apply }: Props) {
         {changes.length ? `The file makes ${formatCount(changes.length, "change")}.` : "The file changes nothing."}{" "}
         {changes.length > 0 && same > 0 && <span class="muted">It leaves {formatCount(same, "object")} alone.</span>}
       </p>
-      <Warnings texts={plan.warnings} />
+      <Warnings texts={[...new Set([...plan.warnings, ...told])]} />
       <PlannedActions actions={changes} />
       {applied ? <Progress stack={stack} revision={applied} /> : <Confirm stack={stack} plan={plan} apply={apply} />}
     </>
@@ -57,9 +51,13 @@ export function PlanView({ project: { stack }, plan, applied, apply }: Props) {
 function Confirm({ stack, plan, apply }: { stack: string } & Pick<Props, "plan" | "apply">) {
   const removals = describeRemovals(plan.actions);
   const words = ["apply", "-f", "compose.yaml", "--name", stack];
+  const rehearsal = plan.revision !== "0" && plan.actions.some(({ verb }) => verb !== "UNCHANGED") && (
+    <CheckField label="Try it on a copy of the data first, which takes longer" name="rehearse" />
+  );
   if (!removals)
     return (
       <Form label="Apply" submit={apply}>
+        {rehearsal}
         <Command words={words} />
       </Form>
     );
@@ -70,11 +68,12 @@ function Confirm({ stack, plan, apply }: { stack: string } & Pick<Props, "plan" 
         tone="danger"
         confirmName={stack}
         title={`Remove ${removals} from ${stack}?`}
-        command={() => words}
+        command={({ rehearse }) => (rehearse ? [...words, "--rehearse"] : words)}
         run={apply}
       >
         <PlannedActions actions={plan.actions.filter(({ verb }) => verb === "REMOVE")} />
         <p>Named volumes keep their files on the machines.</p>
+        {rehearsal}
       </Action>
     </div>
   );
@@ -90,45 +89,5 @@ export function PlannedActions({ actions }: { actions: Message<"PlannedAction">[
         </li>
       ))}
     </ul>
-  );
-}
-
-function Progress({ stack, revision }: { stack: string; revision: string }) {
-  clusterStore.use();
-  const [verdict, setVerdict] = useState<Message<"StackVerdict">>();
-  const [error, setError] = useState("");
-  useEffect(() => {
-    const stop = new AbortController();
-    streamApi("Api/AwaitStack", { stack, revision }, stop.signal, setVerdict).catch((failure) =>
-      setError(describeError(failure)),
-    );
-    return () => stop.abort();
-  }, [stack, revision]);
-  const state = verdict?.planned ? "VERDICT_STATE_WAITS_FOR_PERSON" : (verdict?.state ?? "VERDICT_STATE_WAITING");
-  const [tone, usual] = verdicts[state];
-  const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
-  const waiting = listServices().filter(
-    (service) => service.stack === stack && service.rollout?.state === "ROLLOUT_CANARY",
-  );
-  const summary = verdict?.planned && isStopped ? "The change is stored, and stopped services stay stopped." : usual;
-  const details = [verdict?.planned ? "" : (verdict?.message ?? ""), ...(verdict?.services ?? [])];
-  return (
-    <Notice tone={error ? "warn" : tone}>
-      <strong>{error ? `The file was applied, but its progress is unknown. ${error}` : summary}</strong>
-      {details.map((text) => (
-        <p key={text}>
-          <Prose text={text} />
-        </p>
-      ))}
-      {state === "VERDICT_STATE_WAITS_FOR_PERSON" &&
-        waiting.map(({ id, name }) => (
-          <p key={id}>
-            A decision is due: <a href={linkTo(`services/${id}`)}>judge the new version of {name}</a>.
-          </p>
-        ))}
-      <p>
-        <a href={linkTo(`stacks/${stack}`)}>Open {stack}</a>
-      </p>
-    </Notice>
   );
 }

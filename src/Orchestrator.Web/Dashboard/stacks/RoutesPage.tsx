@@ -1,5 +1,7 @@
+import { Problems } from "../alerts/Problems";
 import { nowMs } from "../api/client";
 import { clusterStore } from "../api/cluster";
+import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Metric, useUsage } from "../api/usage";
 import { useCall } from "../api/useCall";
@@ -10,13 +12,14 @@ import { Loaded } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Prose } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
-import { type Column, numberColumn, Table, textColumn, timeColumn } from "../ui/Table";
+import { actionColumn, type Column, numberColumn, Table, textColumn, timeColumn } from "../ui/Table";
 
 interface Entrance {
   name: string;
   service: string;
   target: number;
   serving: number;
+  isClosed?: boolean;
 }
 
 const shared: Column<Entrance>[] = [
@@ -28,7 +31,8 @@ const shared: Column<Entrance>[] = [
   {
     title: "Backends",
     sort: ({ serving }) => serving,
-    cell: ({ service: id, serving }) => {
+    cell: ({ service: id, serving, isClosed }) => {
+      if (isClosed) return <Badge tone="bad">Port closed</Badge>;
       const service = clusterStore.value.services.get(id);
       if (service && isResting(service)) return <StateBadge state={stateOfService(service)} />;
       return <Badge tone={serving ? "good" : "bad"}>{serving} serving</Badge>;
@@ -39,9 +43,11 @@ const certificateColumns: Column<Message<"CertificateStatus">>[] = [
   textColumn("Host", ({ host }) => host),
   {
     title: "State",
-    cell: ({ expiresMs, failure }) => (
+    cell: ({ expiresMs, failure, secret }) => (
       <>
-        {Number(expiresMs) > nowMs() ? (
+        {secret && failure ? (
+          <Badge tone="bad">Wrong host</Badge>
+        ) : Number(expiresMs) > nowMs() ? (
           <Badge tone="good">Valid</Badge>
         ) : (
           <Badge tone="bad">{Number(expiresMs) ? "Expired" : "Missing"}</Badge>
@@ -58,6 +64,15 @@ export function RoutesPage() {
   const usage = useUsage();
   const { route } = routeStore.use().query;
   const result = useCall("Api/ListEndpoints", {}, 10_000);
+  const alerts = (useCall("Alerting/ListAlerts", {}).data?.alerts ?? []).filter(({ finding }) =>
+    ["route", "certificate"].includes(finding?.subject ?? ""),
+  );
+  const judge = (entrance: Entrance) => ({
+    ...entrance,
+    isClosed: alerts.some(
+      ({ finding }) => finding?.about === entrance.service && finding.part === `port ${entrance.target}`,
+    ),
+  });
   const keyOf = (entrance: Entrance) => `${entrance.service} ${entrance.name}`;
   const measured = (metric: Metric) => (entrance: Entrance) => usage(`route:${keyOf(entrance)}`, metric);
   const columns: Column<Entrance>[] = [
@@ -70,9 +85,16 @@ export function RoutesPage() {
     numberColumn("Requests/s", measured("requests"), formatNumber),
     numberColumn("Errors/s", measured("errors"), formatNumber),
     numberColumn("Latency p99", measured("p99"), formatLatency),
+    actionColumn(
+      ({ service }) =>
+        may("logs", service.split("/")[0]) && (
+          <a href={linkTo("logs", { source: service, show: "requests" })}>Requests</a>
+        ),
+    ),
   ];
   return (
     <Page title="Routes" about="Every worker accepts these requests, and passes them to a replica.">
+      <Problems alerts={alerts} />
       {route && (
         <Charts title={route.replace(/^\S+ /, "")} subject={`route:${route}`} shown={["requests", "latency"]} />
       )}
@@ -80,7 +102,7 @@ export function RoutesPage() {
         <Loaded result={result}>
           {({ endpoints }) => (
             <Table
-              rows={endpoints.flatMap(routesOf)}
+              rows={endpoints.flatMap(routesOf).map(judge)}
               columns={columns}
               keyOf={keyOf}
               sortBy="Route"
@@ -131,7 +153,8 @@ function portsOf(endpoint: Message<"EndpointStatus">): Entrance[] {
   return endpoint.ports.map((port) =>
     entranceOf(
       endpoint,
-      `${port.published || port.publishedSctp}/${formatEnum(port.protocol).toLowerCase()}`,
+      `${port.published || port.publishedSctp}/${formatEnum(port.protocol).toLowerCase()}` +
+        (port.mode === "HOST" ? " (only on the machines of its replicas)" : ""),
       port.target,
     ),
   );

@@ -4,6 +4,7 @@ import { parentOf } from "../api/names";
 import { may } from "../api/session";
 import { useCall } from "../api/useCall";
 import { Action } from "../ui/Action";
+import { DryRun } from "../ui/DryRun";
 import { formatCount } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { linkTo } from "../ui/route";
@@ -14,7 +15,7 @@ export function StackActions({ stack: name }: { stack: string }) {
   const listOwn = () => listServices().filter((service) => service.stack === name && !service.removing);
   const services = listOwn();
   if (!may("operate", name)) return null;
-  const hasStopped = services.some((service) => service.stopped);
+  const stopped = services.filter((service) => service.stopped).map((service) => service.name);
   const names = services.map((service) => service.name).join(", ");
   const remove = async () => {
     const added = listOwn().find((service) => !service.run && !services.some(({ id }) => id === service.id));
@@ -24,7 +25,7 @@ export function StackActions({ stack: name }: { stack: string }) {
   };
   return (
     <>
-      {hasStopped && (
+      {stopped.length > 0 && (
         <Action
           label="Start"
           tone="primary"
@@ -32,7 +33,10 @@ export function StackActions({ stack: name }: { stack: string }) {
           command={() => ["stack", "start", name]}
           run={() => callApi("Api/StartStack", { name })}
         >
-          <p>Each service gets the number of replicas that it had, and scheduled jobs run again.</p>
+          <p>
+            This starts {stopped.join(", ")}. Each service gets the number of replicas that it had, and scheduled jobs
+            run again.
+          </p>
         </Action>
       )}
       {!isStackStopped(services) && services.length > 0 && (
@@ -60,8 +64,9 @@ export function StackActions({ stack: name }: { stack: string }) {
         >
           <p>
             {names && `This ends ${formatCount(services.length, "service")}: ${names}. `}
-            The stack's settings, secrets, previews and history of applies are lost. Named volumes stay on the machines.
+            The stack's settings, previews and history of applies are lost, and so are the secrets from its files.
           </p>
+          <DryRun method="DryRuns/RemoveStack" request={{ name }} />
           <FromSource stack={name} effect="A commit that changes the stack brings it back." />
         </Action>
       )}

@@ -44,17 +44,16 @@ export function NextSteps({ channels, isOpen }: { channels: number; isOpen: bool
 async function readCounts(signal: AbortSignal) {
   const owns = may("own") || undefined;
   const unknown = () => undefined;
-  const [info, sources, users, backups, ofVolumes] = await Promise.all([
+  const [info, sources, users, backups] = await Promise.all([
     owns && callApi("Api/GetClusterInfo", {}, signal).catch(unknown),
     callApi("GitSources/ListSources", {}, signal).catch(unknown),
     owns && callApi("Accounts/ListUsers", {}, signal).catch(unknown),
     owns && callApi("Api/ScheduleBackups", {}, signal).catch(unknown),
-    owns && callApi("Api/ListVolumeBackups", {}, signal).catch(unknown),
   ]);
   return {
     servers: info?.servers.map(({ hostname }) => hostname),
     sources: sources?.sources.length,
     users: users && users.users.length + users.groups.length,
-    backups: backups && Number(!!backups.plan) + (ofVolumes?.schedules.length ?? 0),
+    backups: backups && Number(!!backups.plan),
   };
 }

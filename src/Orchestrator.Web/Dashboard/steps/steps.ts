@@ -55,7 +55,7 @@ export function listSteps(counts: Counts): Step[] {
       owns,
       "backups",
       "Schedule backups",
-      "Back up the cluster's settings. Each volume can get a schedule of its own.",
+      "One schedule saves the cluster's settings and all volumes.",
       linkTo("cluster", { do: "cluster backup schedule" }),
     ],
   ];

@@ -4,10 +4,12 @@ import { describeError } from "../api/client";
 import { riskStore } from "../api/risks";
 import { Store } from "../api/Store";
 import { refreshAll } from "../api/useCall";
+import { collectWarnings } from "../api/warnings";
+import { Advice } from "./Advice";
 import { Field, Form, type Values } from "./Form";
 import { formatCommand } from "./format";
-import { Notice } from "./Loaded";
-import { Command, Prose } from "./marks";
+import { Notice, Warnings } from "./Loaded";
+import { Command } from "./marks";
 import { RiskDialog } from "./RiskDialog";
 import { dropQuery, routeStore } from "./route";
 import { isMeant } from "./wishes";
@@ -96,13 +98,17 @@ function Question({ asked }: { asked: Asked }) {
     const name = nameFor(typed);
     if (name !== undefined && typed.confirmName?.trim() !== name) throw new Error(`type "${name}" to confirm`);
     setProgress("");
-    const answer = await asked.run(typed, setProgress).catch((error) => {
-      setProgress(undefined);
-      if (dialog.current?.open) throw error;
-      return describeFailure(title, error);
-    });
+    const [answer, warnings] = await collectWarnings(() =>
+      asked.run(typed, setProgress).catch((error) => {
+        setProgress(undefined);
+        refreshAll();
+        if (dialog.current?.open) throw error;
+        return describeFailure(title, error);
+      }),
+    );
     close();
-    if (answer instanceof Outcome) outcomeStore.set([...outcomeStore.value, answer]);
+    const outcome = withWarnings(answer instanceof Outcome ? answer : undefined, label, warnings);
+    if (outcome) outcomeStore.set([...outcomeStore.value, outcome]);
     refreshAll();
   };
   return (
@@ -132,12 +138,23 @@ function Question({ asked }: { asked: Asked }) {
   );
 }
 
+function withWarnings(outcome: Outcome | undefined, label: string, warnings: string[]): Outcome | undefined {
+  if (warnings.length === 0) return outcome;
+  return new Outcome(
+    outcome?.title ?? `${label}: done, but note this`,
+    <>
+      {outcome?.body}
+      <Warnings texts={warnings} />
+    </>,
+  );
+}
+
 // The user has closed the dialog while the action ran, and must still learn that it has failed.
 function describeFailure(title: string, error: unknown): Outcome {
   return new Outcome(
     `This has failed: ${title.replace(/\?$/, "")}`,
     <Notice tone="bad">
-      <Prose text={describeError(error)} />
+      <Advice text={describeError(error)} />
     </Notice>,
   );
 }

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { describeError } from "../api/client";
+import { Advice } from "./Advice";
 import { Notice } from "./Loaded";
-import { Prose } from "./marks";
 
 export type Values = Record<string, string>;
 
@@ -41,7 +41,7 @@ export function Form({ label, submit, isDangerous, onEdit, buttons, children }: 
       {children}
       {error && (
         <Notice tone="bad">
-          <Prose text={error} />
+          <Advice text={error} />
         </Notice>
       )}
       <div class="row">

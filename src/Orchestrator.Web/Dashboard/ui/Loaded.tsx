@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { clusterStore } from "../api/cluster";
 import type { Result } from "../api/useCall";
+import { Advice } from "./Advice";
 import { Ago, Prose, type Tone } from "./marks";
 
 /** Shows the data of a call, or says that it is loading, has failed or is stale. */
@@ -52,7 +53,7 @@ export function Warnings({ texts }: { texts: string[] }) {
     <Notice tone="warn">
       {texts.map((text) => (
         <p key={text}>
-          <Prose text={text} />
+          <Advice text={text} />
         </p>
       ))}
     </Notice>

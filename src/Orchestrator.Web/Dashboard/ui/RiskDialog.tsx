@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { RiskQuestion } from "../api/risks";
+import { Advice } from "./Advice";
 import { Notice } from "./Loaded";
-import { Prose } from "./marks";
 
 /** Asks whether a change may go on despite its risks. The first button declines, so that Enter accepts nothing. */
 export function RiskDialog({ question: { risks, answer } }: { question: RiskQuestion }) {
@@ -16,7 +16,7 @@ export function RiskDialog({ question: { risks, answer } }: { question: RiskQues
         <h2>This change has risks</h2>
         {risks.map((text) => (
           <Notice key={text} tone="warn">
-            <Prose text={text} />
+            <Advice text={text} />
           </Notice>
         ))}
         <div class="row">

@@ -3,14 +3,26 @@ import { Field } from "./Form";
 import { formatTime } from "./format";
 import { routeStore, setQuery } from "./route";
 
-/** A choice that is part of the page's address. Each option is a value with its label. */
-export function QuerySelect({ label, name, options }: { label: string; name: string; options: [string, string][] }) {
+interface Choice {
+  label: string;
+  name: string;
+  /** Each option is a value with its label. */
+  options: [string, string][];
+  /** The name of a choice whose options depend on this one. */
+  resets?: string;
+}
+
+/** A choice that is part of the page's address. */
+export function QuerySelect({ label, name, options, resets }: Choice) {
   const value = routeStore.use().query[name] ?? "";
   const all = new Map([...options]);
   if (!all.has(value)) all.set(value, value);
   return (
     <Field label={label}>
-      <select value={value} onChange={(event) => setQuery({ [name]: event.currentTarget.value })}>
+      <select
+        value={value}
+        onChange={(event) => setQuery({ [name]: event.currentTarget.value, ...(resets && { [resets]: "" }) })}
+      >
         {[...all].map(([option, text]) => (
           <option key={option} value={option}>
             {text}

@@ -39,6 +39,7 @@ export function Prose({ text }: { text: string }) {
   return (
     <>
       {showControls(text)
+        .replace(/(?<!\.)\.\.$/, ".")
         .split("`")
         .map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}
     </>

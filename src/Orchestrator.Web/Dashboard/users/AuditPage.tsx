@@ -38,9 +38,11 @@ const columns: Column<Message<"AuditRecord">>[] = [
   {
     title: "User",
     sort: (record) => record.user,
-    cell: ({ user, tokenMadeBy }) => (
+    cell: ({ user, login, tokenMadeBy }) => (
       <>
-        {showControls(user) || "–"} {tokenMadeBy && <small>by {showControls(tokenMadeBy)}</small>}
+        {showControls(user) || (login ? "Unknown token" : "–")}{" "}
+        {(!user || user.startsWith("token:")) && <small>{showControls(login)} </small>}
+        {tokenMadeBy && <small>by {showControls(tokenMadeBy)}</small>}
       </>
     ),
   },

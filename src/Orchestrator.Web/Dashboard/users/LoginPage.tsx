@@ -7,7 +7,7 @@ import { useCall } from "../api/useCall";
 import { Field, Form, type Values } from "../ui/Form";
 import { Loading, Notice } from "../ui/Loaded";
 import { Prose } from "../ui/marks";
-import { enter, visitProvider } from "./arrival";
+import { enter, forgetInvitation, keepInvitation, visitProvider } from "./arrival";
 
 const ways: Record<"Password" | "Invitation" | "Token", FunctionComponent<{ linked: string }>> = {
   Password: WithPassword,
@@ -94,7 +94,11 @@ function WithInvitation({ linked }: { linked: string }) {
     enter(await callApi("Auth/AcceptInvitation", { invitation: user?.invitation, password, code }));
   };
   useEffect(() => {
-    if (linked) read(linked).catch((error) => setRefusal(describeError(error)));
+    if (!linked) return;
+    read(linked).catch((error) => {
+      if (!(error instanceof TypeError)) forgetInvitation();
+      setRefusal(describeError(error));
+    });
   }, []);
   if (!user && linked && !refusal) return <Loading />;
   if (!user)
@@ -102,7 +106,11 @@ function WithInvitation({ linked }: { linked: string }) {
       <Form
         key="read"
         label="Continue"
-        submit={({ invitation = "" }) => read(invitation.trim().replace(/.*invitation=/, ""))}
+        submit={async ({ invitation: typed = "" }) => {
+          const invitation = typed.trim().replace(/.*invitation=/, "");
+          await callApi("Auth/ReadInvitation", { invitation });
+          keepInvitation(invitation);
+        }}
       >
         {refusal && (
           <Notice tone="warn">

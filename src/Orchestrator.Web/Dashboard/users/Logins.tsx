@@ -4,15 +4,16 @@ import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import { Copyable } from "../ui/Copyable";
+import { DryRun } from "../ui/DryRun";
 import { NumberField, TextField } from "../ui/fields";
 import { formatGrants, formatTime } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { Ago, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
+import { ChangePassword } from "./ChangePassword";
 import { GrantFields } from "./GrantFields";
 import { readGrants, toRoleFlags } from "./grants";
-import { warnOf } from "./Resting";
 
 type Login = Message<"Login">;
 
@@ -20,6 +21,7 @@ const isToken = (login: Login) => login.kind === "LOGIN_KIND_TOKEN";
 
 const tokenColumns: Column<Login>[] = [
   textColumn("Token", (login) => login.name),
+  textColumn("Id", (login) => login.id),
   textColumn("Roles", (login) => formatGrants(login.grants)),
   textColumn("Made by", (login) => login.createdBy),
   {
@@ -55,7 +57,7 @@ export function Logins() {
           )}
         </Loaded>
       </Card>
-      <Card title="Sessions">
+      <Card title="Sessions" actions={<ChangePassword />}>
         <Loaded result={result}>
           {({ logins }) => (
             <Table
@@ -71,7 +73,7 @@ export function Logins() {
   );
 }
 
-function reveal({ token, login, servers, warnings }: Message<"IssuedLogin">): Outcome {
+function reveal({ token, login, servers }: Message<"IssuedLogin">): Outcome {
   return new Outcome(
     `The token ${login?.name}`,
     <>
@@ -80,7 +82,6 @@ function reveal({ token, login, servers, warnings }: Message<"IssuedLogin">): Ou
       <small>
         <Prose text={`A job needs it in \`ORC_API_TOKEN\`, and \`ORC_SERVERS=${servers.join(",")}\`.`} />
       </small>
-      <Warnings texts={warnings} />
     </>,
   );
 }
@@ -141,10 +142,11 @@ function LoginActions({ login }: { login: Login }) {
         confirmName={name}
         title={isToken(login) ? `Revoke the token ${name}?` : `Revoke this session of ${name}?`}
         command={() => ["token", "rm", id]}
-        run={() => callApi("Accounts/RevokeLogin", { name: id }).then((answer) => warnOf(`${name} is revoked`, answer))}
+        run={() => callApi("Accounts/RevokeLogin", { name: id })}
       >
         <p>It is refused from now on, and its open shells and logs end.</p>
         {isToken(login) && <p>Tokens and contexts that it has made rest until an owner adopts them.</p>}
+        <DryRun method="DryRuns/RevokeLogin" request={{ name: id }} />
       </Action>
     </>
   );

@@ -15,7 +15,6 @@ import { routeStore } from "../ui/route";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
 import { allStacks, type Demands, describeDemands, readDemands, showDemands } from "./demands";
 import { readQuota, showQuota } from "./quotas";
-import { warnOf } from "./Resting";
 
 type Quota = Message<"Quota">;
 type Row = { stack: string; permits: string[]; quota?: Quota; used?: Quota; demands?: Demands };
@@ -132,9 +131,7 @@ function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
           label="Take back"
           title={`Take a permit from ${stack}`}
           command={({ permit }) => ["stack", "deny", stack, permit || "PERMIT"]}
-          run={async ({ permit = "" }) =>
-            warnOf("Services stop", await callApi("Api/UpdatePolicy", { stack, deny: [permit] }))
-          }
+          run={({ permit = "" }) => callApi("Api/UpdatePolicy", { stack, deny: [permit] })}
         >
           <ChoiceField
             label="Permit"

@@ -1,9 +1,9 @@
 import { callApi } from "../api/client";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
-import { Action, Outcome } from "../ui/Action";
+import { Action } from "../ui/Action";
 import { formatGrants } from "../ui/format";
-import { Loaded, Warnings } from "../ui/Loaded";
+import { Loaded } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
 
@@ -15,11 +15,6 @@ const columns: Column<Access>[] = [
   textColumn("Rests because", (access) => access.reason),
   actionColumn((access) => <Adopt label="Adopt" chosen={[access]} />),
 ];
-
-/** Shows what a withdrawal of rights has put to rest, if there is any. */
-export function warnOf(title: string, { warnings }: { warnings: string[] }) {
-  return warnings.length > 0 && new Outcome(title, <Warnings texts={warnings} />);
-}
 
 export function Resting() {
   return (

@@ -1,19 +1,20 @@
 import { callApi, nowMs } from "../api/client";
+import { loginStore, setToken } from "../api/session";
 import type { Message, RequestOf } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import { Copyable } from "../ui/Copyable";
+import { DryRun } from "../ui/DryRun";
 import type { Values } from "../ui/Form";
 import { TextField } from "../ui/fields";
 import { formatGrants, formatTime } from "../ui/format";
-import { Loaded, Warnings } from "../ui/Loaded";
+import { Loaded, Notice } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { Badge, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
-import { linkToInvitation } from "./arrival";
+import { keepInvitation, linkToInvitation } from "./arrival";
 import { GrantFields } from "./GrantFields";
 import { readGrants, toRoleFlags } from "./grants";
-import { warnOf } from "./Resting";
 
 type Grantee = Pick<Message<"Grantee">, "name" | "grants">;
 
@@ -88,7 +89,7 @@ function UserState({ invitedUntilMs }: { invitedUntilMs: number }) {
 }
 
 async function invite(request: RequestOf<"Accounts/InviteUser">): Promise<Outcome> {
-  const { invitation, expiresMs, servers, warnings } = await callApi("Accounts/InviteUser", request);
+  const { invitation, expiresMs, servers } = await callApi("Accounts/InviteUser", request);
   return new Outcome(
     `Send this link to ${request.name}`,
     <>
@@ -97,9 +98,14 @@ async function invite(request: RequestOf<"Accounts/InviteUser">): Promise<Outcom
       <small>
         <Prose text={`In a terminal, \`orc auth accept --servers ${servers.join(",")}\` takes the text after "=".`} />
       </small>
-      <Warnings texts={warnings} />
     </>,
   );
+}
+
+// The reset ends this session, so no dialog could show the invitation.
+async function resetMyself(name: string): Promise<void> {
+  keepInvitation((await callApi("Accounts/InviteUser", { name, reset: true })).invitation);
+  setToken("");
 }
 
 // The dialog sends all roles, so it could give back one that somebody has withdrawn meanwhile.
@@ -110,11 +116,12 @@ async function setRoles(kind: "users" | "groups", name: string, seen: Grantee["g
     throw new Error(`${name} has other roles than this dialog began with; close it, and press "Set roles"`);
   const request = { name, grants: readGrants(values) };
   const method = kind === "groups" ? "Accounts/SetGroupRoles" : "Accounts/SetUserRoles";
-  return warnOf(`${name} has the new roles`, await callApi(method, request));
+  await callApi(method, request);
 }
 
 function UserActions({ user: { name, grants } }: { user: Grantee }) {
-  const remove = async () => warnOf(`${name} is removed`, await callApi("Accounts/RemoveUser", { name }));
+  const login = loginStore.use();
+  const isMe = login?.kind === "LOGIN_KIND_PASSWORD" && login.name === name;
   return (
     <>
       <Action
@@ -123,7 +130,12 @@ function UserActions({ user: { name, grants } }: { user: Grantee }) {
         command={(values) => ["user", "set", name, ...toRoleFlags(values)]}
         run={(values) => setRoles("users", name, grants, values)}
       >
-        {(values) => <GrantFields values={values} grants={grants} />}
+        {(values) => (
+          <>
+            <GrantFields values={values} grants={grants} />
+            {isMe && <Notice tone="warn">This is you. Only another owner can give back a role that you drop.</Notice>}
+          </>
+        )}
       </Action>
       <Action
         label="Reset"
@@ -131,9 +143,10 @@ function UserActions({ user: { name, grants } }: { user: Grantee }) {
         confirmName={name}
         title={`Reset ${name}?`}
         command={() => ["user", "reset", name]}
-        run={() => invite({ name, reset: true })}
+        run={() => (isMe ? resetMyself(name) : invite({ name, reset: true }))}
       >
         <p>The password, the key of the authenticator app and all sessions are lost. You get a new invitation.</p>
+        {isMe && <Notice tone="warn">This is you. The next page asks for your new password and key.</Notice>}
       </Action>
       <Action
         label="Remove"
@@ -141,9 +154,11 @@ function UserActions({ user: { name, grants } }: { user: Grantee }) {
         confirmName={name}
         title={`Remove ${name}?`}
         command={() => ["user", "rm", name]}
-        run={remove}
+        run={() => callApi("Accounts/RemoveUser", { name })}
       >
         <p>The user's roles, password and sessions are lost. Tokens that the user has made rest until adopted.</p>
+        {isMe && <Notice tone="warn">This is you. Only another owner or a context file can let you in again.</Notice>}
+        <DryRun method="DryRuns/RemoveUser" request={{ name }} />
       </Action>
     </>
   );
@@ -184,7 +199,7 @@ function GroupActions({ group: { name, grants } }: { group: Grantee }) {
         confirmName={name}
         title={`Remove the group ${name}?`}
         command={() => ["user", "group", "rm", name]}
-        run={async () => warnOf(`${name} is removed`, await callApi("Accounts/SetGroupRoles", { name }))}
+        run={() => callApi("Accounts/SetGroupRoles", { name })}
       >
         <p>Its members lose {formatGrants(grants)} at once.</p>
       </Action>

@@ -11,7 +11,17 @@ const redirectUri = location.origin + location.pathname;
 export const arrivalStore = new Store({ isBusy: false, error: "" });
 
 /** The invitation of the link that has opened the page. */
-export const invitationStore = new Store("");
+export const invitationStore = new Store<string>(history.state?.invitation ?? "");
+
+/** The entry of the history keeps an invitation until it is used or refused, so that a reload does not lose it. */
+export function keepInvitation(invitation: string): void {
+  history.replaceState({ invitation }, "");
+  invitationStore.set(invitation);
+}
+
+export function forgetInvitation(): void {
+  history.replaceState(null, "");
+}
 
 /** Browsers send no fragment to servers, so no proxy can log the invitation. */
 export function linkToInvitation(invitation: string): string {
@@ -20,6 +30,7 @@ export function linkToInvitation(invitation: string): string {
 
 export function enter({ token }: { token: string }): void {
   setToken(token);
+  forgetInvitation();
   invitationStore.set("");
   arrivalStore.set({ isBusy: false, error: "" });
 }
@@ -34,7 +45,7 @@ export function finishArrival(): void {
   const { invitation } = routeStore.value.query;
   if (invitation) {
     dropQuery("invitation");
-    invitationStore.set(invitation);
+    keepInvitation(invitation);
   }
   const [{ link }, answer] = [routeStore.value.query, new URLSearchParams(location.search)];
   if (!link && !answer.has("state")) return;

@@ -7,7 +7,8 @@ import { CheckField, MoreFields, NumberField, TextField } from "../ui/fields";
 import { formatCommand, formatTime } from "../ui/format";
 import { Loaded } from "../ui/Loaded";
 import { Card } from "../ui/layout";
-import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
+import { Badge } from "../ui/marks";
+import { actionColumn, type Column, Table, timeColumn } from "../ui/Table";
 import { BackupFacts, PlanFields } from "./PlanFields";
 import { deletesBackups, readSchedule, refuseChanged, toPlanWords, usualHours } from "./plans";
 import { Overwrite, transfer } from "./transfer";
@@ -34,7 +35,9 @@ export function Backups({ subject, schedule }: { subject: Subject; schedule?: Sc
   return (
     <Card title={subject.node ? `Backups on ${subject.node}` : "Backups"} actions={actions}>
       <BackupFacts record={schedule?.record} />
-      {schedule && <StoredBackups key={schedule.record?.done?.name} subject={subject} />}
+      {schedule && (
+        <StoredBackups key={schedule.record?.done?.name} subject={subject} check={schedule.record?.checked} />
+      )}
     </Card>
   );
 }
@@ -115,9 +118,16 @@ function EndSchedule({ subject: { volume, node } }: { subject: Subject }) {
   );
 }
 
-function StoredBackups({ subject }: { subject: Subject }) {
+function StoredBackups({ subject, check }: { subject: Subject; check?: Message<"ClusterBackupReport"> }) {
   const columns: Column<Message<"StoredBackup">>[] = [
-    textColumn("Backup from", (backup) => formatTime(Number(backup.atMs))),
+    {
+      title: "Backup from",
+      cell: ({ atMs, name }) => (
+        <>
+          {formatTime(Number(atMs))} {check?.error && check.name === name && <Badge tone="bad">Damaged</Badge>}
+        </>
+      ),
+    },
     timeColumn("Made", (backup) => backup.atMs),
     actionColumn((backup) =>
       backup.isGone ? "Its snapshot was deleted." : <BackupActions subject={subject} backup={backup} />,

@@ -1,13 +1,15 @@
 import { callApi } from "../api/client";
-import { clusterStore } from "../api/cluster";
+import { clusterStore, listServices } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall, usePoll } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
+import { DryRun } from "../ui/DryRun";
 import type { Values } from "../ui/Form";
 import { CheckField, ChoiceField } from "../ui/fields";
 import { formatDuration } from "../ui/format";
 import { Loaded, Notice, Warnings } from "../ui/Loaded";
+import { linkTo } from "../ui/route";
 import { toFlags } from "../ui/words";
 import { listMachines, transfer } from "./transfer";
 
@@ -21,9 +23,19 @@ export function CopyActions({ volume }: { volume: Volume }) {
     <>
       {isCurrent && isLost && standby && may("own", stack) && <Failover name={volume.name} />}
       {isCurrent && !isLost && may("operate", stack) && <Move volume={volume} />}
+      <AddStandby volume={volume} />
       {may("own", stack) && <Remove volume={volume} />}
     </>
   );
+}
+
+/** Leads to the plan of an edit that gives the volume a standby. A path or an unnamed volume can have none. */
+export function AddStandby({ volume, isNamed }: { volume: Volume; isNamed?: boolean }) {
+  const { name, stack, standby, copy, services } = volume;
+  const mounts = listServices().flatMap((each) => (services.includes(each.id) && each.spec?.container?.mounts) || []);
+  const isDeclared = mounts.some(({ volumeId, source }) => name === (volumeId || `${stack}_${source}`));
+  if (standby || copy?.leftBehind || !isDeclared || !may("deploy", stack)) return null;
+  return <a href={linkTo(`edit/${stack}`, { standby: name })}>Add a standby{isNamed && ` for ${name}`}</a>;
 }
 
 function Failover({ name }: { name: string }) {
@@ -97,17 +109,13 @@ function Companions({ name, from }: { name: string; from: string }) {
   if (others.length === 0) return null;
   return (
     <Notice tone="warn">
-      The same replicas also use {others.map((other) => other.name).join(", ")}. They stay down until all their named
-      volumes are on one machine.
+      The same replicas also use {others.map((other) => other.name).join(", ")}, which moves along.
     </Notice>
   );
 }
 
 function Remove({ volume: { name, hostname, copy, services, usedBy } }: { volume: Volume }) {
-  const remove = async ({ force }: Values) => {
-    const { left } = await callApi("Api/RemoveVolume", { name, node: copy?.nodeId, force: !!force });
-    return left && new Outcome(`${name} is removed`, <Warnings texts={[left]} />);
-  };
+  const requestOf = ({ force }: Values) => ({ name, node: copy?.nodeId, force: !!force });
   const users = usedBy.length ? usedBy : services;
   return (
     <Action
@@ -116,15 +124,20 @@ function Remove({ volume: { name, hostname, copy, services, usedBy } }: { volume
       confirmName={name}
       title={`Remove ${name} from ${hostname}?`}
       command={({ force }) => ["volume", "rm", name, ...toFlags({ node: hostname, force: !!force })]}
-      run={remove}
+      run={(values) => callApi("Api/RemoveVolume", requestOf(values))}
     >
-      <p>
-        {name.startsWith("/")
-          ? "The cluster forgets that this directory has data, so services may start elsewhere without it."
-          : `Its files stay on ${hostname} for a day, where orc volume recover finds them. Stored backups stay.`}
-      </p>
-      {users.length > 0 && <Notice tone="warn">It has the data of {users.join(", ")}.</Notice>}
-      <CheckField label="Also if its machine is down, or a service then starts with an empty volume" name="force" />
+      {(values) => (
+        <>
+          <p>
+            {name.startsWith("/")
+              ? "The cluster forgets that this directory has data, so services may start elsewhere without it."
+              : "The trash keeps its files and snapshots for a day. Stored backups stay."}
+          </p>
+          {users.length > 0 && <Notice tone="warn">It has the data of {users.join(", ")}.</Notice>}
+          <CheckField label="Also if its machine is down, or a service then starts with an empty volume" name="force" />
+          <DryRun method="DryRuns/RemoveVolume" request={{ ...requestOf(values), accept: ["protected-volume"] }} />
+        </>
+      )}
     </Action>
   );
 }

@@ -52,6 +52,12 @@ export function BackupState({ record }: { record?: Message<"BackupRecord"> }) {
         <Badge tone="bad">Failed</Badge> <Prose text={record.failed.error} />
       </>
     );
+  if (record?.checked?.error)
+    return (
+      <>
+        <Badge tone="bad">Damaged</Badge> <Prose text={`A stored backup cannot be read: ${record.checked.error}`} />
+      </>
+    );
   return record?.plan ? <Badge tone="good">Scheduled</Badge> : <Badge tone="warn">No regular backup</Badge>;
 }
 

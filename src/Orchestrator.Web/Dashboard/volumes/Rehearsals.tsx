@@ -1,4 +1,8 @@
+import { callApi } from "../api/client";
 import type { Message } from "../api/types";
+import { Action, Outcome } from "../ui/Action";
+import type { Values } from "../ui/Form";
+import { ChoiceField } from "../ui/fields";
 import { Ago, Badge, Prose } from "../ui/marks";
 import { type Column, Table, textColumn } from "../ui/Table";
 
@@ -21,6 +25,27 @@ const columns: Column<Proof>[] = [
     cell: ({ error, skipped }) => <Prose text={error || (skipped && `The last attempt was skipped: ${skipped}`)} />,
   },
 ];
+
+export function RehearseNow({ stacks }: { stacks: Message<"Stack">[] }) {
+  const rehearse = async ({ stack }: Values) => {
+    const { proof, log } = await callApi("Api/RehearseBackups", { stack });
+    const problem = proof?.error || proof?.skipped;
+    if (problem) throw new Error([problem, ...log].join("\n"));
+    return new Outcome(`${stack} has started from its backups`, <p>The copy is removed again.</p>);
+  };
+  const names = stacks.filter(({ preview }) => !preview).map(({ name }) => [name]);
+  return (
+    <Action
+      label="Rehearse now"
+      title="Start a stack from its backups, in a closed copy?"
+      command={({ stack = "STACK" }) => ["cluster", "backup", "rehearse", stack]}
+      run={rehearse}
+    >
+      <ChoiceField label="Stack" name="stack" options={names} required />
+      <p>The stack itself is not touched. Keep this tab open.</p>
+    </Action>
+  );
+}
 
 export function Rehearsals({ stacks }: { stacks: Message<"Stack">[] }) {
   const proofs = stacks.flatMap(({ proof }) => (proof ? [proof] : []));

@@ -1,9 +1,8 @@
 import { may } from "../api/session";
 import { useCall } from "../api/useCall";
-import { formatBytes, showControls } from "../ui/format";
+import { showControls } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
-import { Ago } from "../ui/marks";
 import { RareWork } from "../ui/RareWork";
 import { linkTo, routeStore } from "../ui/route";
 import { actionColumn, Table } from "../ui/Table";
@@ -11,6 +10,7 @@ import { Backups } from "./Backups";
 import { CopyActions } from "./CopyActions";
 import { copyColumns, useVolumes, type Volume } from "./columns";
 import { Snapshots } from "./Snapshots";
+import { Trash } from "./Trash";
 
 const columns = [...copyColumns, actionColumn<Volume>((volume) => <CopyActions volume={volume} />)];
 
@@ -46,7 +46,8 @@ export function VolumePage({ name }: { name: string }) {
           />
         ))}
       {copies.some((volume) => volume.standby) && <Snapshots name={name} stack={stack} />}
-      {may("own", stack) && (
+      {may("view") && <Trash volume={name} />}
+      {may("own", stack) && copies.length > 0 && (
         <Card title="In a terminal">
           <ul>
             <RareWork title="Download" words={["volume", "snapshot", name, "-o", "FILE"]}>
@@ -55,23 +56,9 @@ export function VolumePage({ name }: { name: string }) {
             <RareWork title="Upload" words={["volume", "restore", name, "FILE", "--stop"]}>
               It replaces the files by those of an archive.
             </RareWork>
-            {may("own") && <ReplacedFiles name={name} />}
           </ul>
         </Card>
       )}
     </Page>
-  );
-}
-
-function ReplacedFiles({ name }: { name: string }) {
-  const files = useCall("Api/ListReplacedFiles", { volume: name }, 60_000).data?.files ?? [];
-  return (
-    <>
-      {files.map(({ id, hostname, sizeBytes, replacedMs }) => (
-        <RareWork key={id} title="Replaced files" words={["volume", "recover", name, id, "--stop"]}>
-          {hostname} keeps {formatBytes(Number(sizeBytes))} that were replaced <Ago ms={replacedMs} />.
-        </RareWork>
-      ))}
-    </>
   );
 }

@@ -1,3 +1,4 @@
+import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Loaded, Notice } from "../ui/Loaded";
@@ -7,6 +8,7 @@ import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/
 import { BackUpNow } from "./Backups";
 import { copyColumns, useVolumes, type Volume } from "./columns";
 import { BackupState } from "./PlanFields";
+import { Trash } from "./Trash";
 import { VolumePage } from "./VolumePage";
 
 // The name of a bind mount is a path, so it is in the query.
@@ -34,7 +36,7 @@ function AllVolumes() {
         <Loaded result={volumes}>
           {(rows) => (
             <Table
-              rows={rows}
+              rows={rows.filter(({ copy }) => !(copy?.leftBehind && copy.removedNode))}
               columns={columns}
               keyOf={(row) => `${row.name} ${row.hostname}`}
               empty="No service has a volume yet."
@@ -42,6 +44,7 @@ function AllVolumes() {
           )}
         </Loaded>
       </Card>
+      {may("view") && <Trash />}
       <Card title="Backups">
         <Loaded result={useCall("Api/ListVolumeBackups", {})}>
           {({ schedules, unscheduled }) => (

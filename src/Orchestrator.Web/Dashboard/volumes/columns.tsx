@@ -1,18 +1,15 @@
+import { clusterStore } from "../api/cluster";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { formatBytes, formatDuration } from "../ui/format";
 import { Badge, Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
-import { type Column, textColumn } from "../ui/Table";
+import type { Column } from "../ui/Table";
 
 export type Volume = Message<"ClusterVolume">;
 
 export const copyColumns: Column<Volume>[] = [
-  textColumn(
-    "Machine",
-    (volume) => volume.hostname,
-    (volume) => linkTo(`machine/${volume.hostname}`),
-  ),
+  { title: "Machine", sort: ({ hostname }) => hostname, cell: (volume) => <Machine volume={volume} /> },
   { title: "Used by", sort: describeUse, cell: (volume) => <Prose text={describeUse(volume)} /> },
   { title: "Standby", cell: ({ standby }) => (standby ? <Standby status={standby} /> : "–") },
   {
@@ -41,6 +38,17 @@ function describeUse({ copy, doubt, usedBy, services }: Volume): string {
   if (doubt) return "It needs a decision";
   if (copy?.held) return `It ${copy.held}`;
   return (usedBy.length ? usedBy : services).join(", ") || "No service";
+}
+
+function Machine({ volume: { hostname, copy } }: { volume: Volume }) {
+  const status = clusterStore.use().nodes.get(copy?.nodeId ?? "")?.status;
+  return (
+    <>
+      <a href={linkTo(`machine/${hostname}`)}>{hostname}</a>{" "}
+      {copy?.removedNode ? <Badge tone="bad">Removed</Badge> : status === "NODE_DOWN" && <Badge tone="bad">Down</Badge>}{" "}
+      {copy?.server && <Badge tone="info">Shared with all machines</Badge>}
+    </>
+  );
 }
 
 function Standby({ status: { hostname, lagMs, problem } }: { status: Message<"StandbyStatus"> }) {

@@ -15,7 +15,10 @@ export function readPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
   if (sessionToken && !secretKey) throw new Error("the session token needs the key that it belongs to");
   const plan = {
     place: place.trim(),
-    schedule: at.trim().replace(/^[a-z]/i, "@$&"),
+    schedule: at
+      .trim()
+      .toLowerCase()
+      .replace(/^[a-z]/, "@$&"),
     keep: Number(keep),
     keepWeekly: Number(values.keepWeekly ?? 0),
     keepMonthly: Number(values.keepMonthly ?? 0),

@@ -3,14 +3,15 @@ import { clusterStore } from "../api/cluster";
 import { withConsent } from "../api/risks";
 import type { Message, RequestOf } from "../api/types";
 import { useCall } from "../api/useCall";
+import { noteWarnings } from "../api/warnings";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
 import { CheckField, ChoiceField, MoreFields, TextField } from "../ui/fields";
-import { formatBytes, formatCount, showControls } from "../ui/format";
+import { formatBytes, showControls } from "../ui/format";
 import { Warnings } from "../ui/Loaded";
 import { toFlags } from "../ui/words";
 
-type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume"}`;
+type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume" | "RecoverVolume"}`;
 type Report = (progress: string) => void;
 type Target = { to: string; node: string; stop: boolean; together?: boolean; alone?: boolean };
 
@@ -25,6 +26,8 @@ export async function transfer<M extends Transfer>(
   const seen: { last?: Message<"VolumeProgress"> } = {};
   addEventListener("beforeunload", stay);
   const take = (answer: unknown) => {
+    noteWarnings(answer);
+    if ((answer as Message<"VolumeProgress">).warning) return;
     seen.last = answer as Message<"VolumeProgress">;
     const { step, bytes } = seen.last;
     report(
@@ -34,17 +37,10 @@ export async function transfer<M extends Transfer>(
   const send = (sent: RequestOf<M>) => streamApi(method, sent, new AbortController().signal, take);
   await withConsent(request, send).finally(() => removeEventListener("beforeunload", stay));
   if (!seen.last?.sum) throw new Error("the connection ended before the result; this page shows where the volume is");
-  const { step, sum, left } = seen.last;
+  const { step, sum } = seen.last;
   return new Outcome(
     `${volume} ${showControls(step)}`,
-    <>
-      {Number(sum.files) > 0 && (
-        <p>
-          {formatCount(Number(sum.files), "file")}, {formatBytes(Number(sum.bytes))}
-        </p>
-      )}
-      <Warnings texts={left ? [left] : []} />
-    </>,
+    Number(sum.files) > 0 && <p>Its files have {formatBytes(Number(sum.bytes))}.</p>,
   );
 }
 
