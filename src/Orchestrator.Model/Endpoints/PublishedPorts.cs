@@ -14,9 +14,12 @@ internal static class PublishedPorts
     public static Refusal? Conflict(Draft draft, string stack, ServiceSpec spec)
     {
         var own = ServiceIds.Of(stack, spec.Name);
+        if (spec.Ports.Count == 0)
+            return null;
+        var asked = spec.Ports.ToLookup(port => port.Published);
         foreach (var other in draft.Services.Where(s => s.Id != own && !s.Removing && !s.GivesWayTo(stack)))
-            foreach (var port in spec.Ports)
-                if (HeldBy(other).Any(p => Ports.Clash(port, p, sameService: false)))
+            foreach (var held in HeldBy(other).Where(held => held.Published != 0))
+                if (asked[held.Published].FirstOrDefault(p => Ports.Clash(p, held, sameService: false)) is { } port)
                     return Refuse.Conflict($"service {spec.Name} of stack {stack}: port {Ports.Name(port)} is already published by "
                         + $"service {other.Name} of stack {other.Stack}; publish another port");
         return null;

@@ -102,10 +102,10 @@ internal static class Rollouts
             return $"version {to.Version} is on network {gone}, which is gone";
         if (to.Spec.Networks.Select(a => AddressRefusal(service, a, network, others)).FirstOrDefault(r => r is not null) is { } refusal)
             return $"version {to.Version} finds no address: {refusal.Message}";
-        var ports = to.Spec.Ports.Where(p => !service.Spec.Ports.Contains(p)).ToList();
+        var ports = to.Spec.Ports.Except(service.Spec.Ports).ToLookup(port => port.Published);
         var other = ports.Count == 0 ? null : others.FirstOrDefault(o => o.Id != service.Id && !o.Removing
             && !o.GivesWayTo(service.Stack) && !o.Down
-            && o.Spec.Ports.Any(p => ports.Exists(q => Ports.Clash(q, p, sameService: false))));
+            && o.Spec.Ports.Any(p => ports[p.Published].Any(q => Ports.Clash(q, p, sameService: false))));
         if (other is not null)
             return $"version {to.Version} publishes a port that {other.Id} has taken since";
         return PublishedPorts.RouteConflict(others, service.Stack, to.Spec)?.Message;

@@ -64,14 +64,16 @@ public static class SpecRules
 
     private static IEnumerable<string> PortClashes(StackSpec spec)
     {
-        var seen = new List<(ServiceSpec Service, PortSpec Port)>();
+        var seen = new Dictionary<int, List<(ServiceSpec Service, PortSpec Port)>>();
         foreach (var service in spec.Services)
-            foreach (var port in service.Ports)
+            foreach (var port in service.Ports.Where(port => port.Published != 0))
             {
-                if (seen.Find(s => Ports.Clash(s.Port, port, sameService: s.Service == service)) is { Service: { } holder })
+                if (!seen.TryGetValue(port.Published, out var same))
+                    seen[port.Published] = same = [];
+                if (same.Find(s => Ports.Clash(s.Port, port, s.Service == service)) is { Service: { } holder })
                     yield return string.Create(CultureInfo.InvariantCulture,
                         $"service {service.Name}: port {Ports.Name(port)} is already published by service {holder.Name}; publish another port");
-                seen.Add((service, port));
+                same.Add((service, port));
             }
     }
 }
