@@ -50,6 +50,7 @@ public sealed class BadWeatherTests : IAsyncLifetime
         using var stop = new CancellationTokenSource(duration);
         await Task.WhenAll(weather.RunAsync(stop.Token), RunJobsAsync(stop.Token));
 
+        await Wait.UntilAsync("the spares to stop", async () => (await ReplicasAsync()).Count == before.Count);
         Assert.Equal(before, await ReplicasAsync());
         var begun = await MarksAsync();
         _lab.Report($"{begun.Count} jobs have begun");
@@ -67,9 +68,9 @@ public sealed class BadWeatherTests : IAsyncLifetime
         Assert.True(log.ExitCode == EndedByTimeout, log.Error);
         var replicas = Regex.Matches(log.Output, @"(\S+) (\d+)$", RegexOptions.Multiline)
             .GroupBy(line => line.Groups[1].Value, line => int.Parse(line.Groups[2].Value)).ToList();
-        Assert.Equal(Lab.Agents.Length, replicas.Count);
         Assert.All(replicas, numbers => Assert.Equal(Enumerable.Range(1, numbers.Count()), numbers));
-        Assert.All(replicas, numbers => Assert.InRange(numbers.Count(), duration.TotalSeconds / 2, int.MaxValue));
+        // The other logs are those of spares.
+        Assert.Equal(Lab.Agents.Length, replicas.Count(numbers => numbers.Count() >= duration.TotalSeconds / 2));
     }
 
     // A command may fail while no server leads. Its job then begins once or never.
@@ -92,10 +93,10 @@ public sealed class BadWeatherTests : IAsyncLifetime
         return [.. files.SelectMany(file => file.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))];
     }
 
-    // Replicas that have ended count, too.
     private async Task<List<string>> ReplicasAsync() =>
     [
-        .. (await _lab.OrcListAsync("ps", Stack, "--all")).Where(r => Lab.Text(r!, "service") is "web" or "flood")
+        .. (await _lab.OrcListAsync("ps", Stack)).Where(r => Lab.Text(r!, "service") is "web" or "flood")
+            .Where(r => Lab.State(r!) == "RUNNING")
             .Select(r => $"{Lab.Text(r!, "id")} {Lab.State(r!)}").Order(),
     ];
 }

@@ -61,7 +61,7 @@ internal static class NodeChanges
         next.StatusSinceMs = node.Status == change.Status ? node.StatusSinceMs : draft.NowMs;
         (next.Status, next.CutOff, next.SilentSinceMs) = (change.Status, change.CutOff, silentSinceMs);
         if (next.Answers() && draft.Level >= FormatLevel.Fifth)
-            next.Absence = AbsenceAfterReturn(node, draft.NowMs);
+            next.Absence = AbsenceAfterReturn(node, draft.NowMs, HasSpares(draft, node));
         draft.Put(next);
         if (next.Answers())
             ReturningReplicas.Return(draft, next);
@@ -196,9 +196,12 @@ internal static class NodeChanges
     }
 
     // Each further silence begins the wait for a steady node anew.
-    private static Absence? AbsenceAfterReturn(Node away, long nowMs) =>
-        away.Status != NodeStatus.NodeDown && away.Absence is null ? null
+    private static Absence? AbsenceAfterReturn(Node away, long nowMs, bool hasSpares) =>
+        away.Status != NodeStatus.NodeDown && away.Absence is null && !hasSpares ? null
             : new Absence { AwayMs = away.Absence?.AwayMs ?? away.AwaySinceMs(), BackMs = nowMs };
+
+    private static bool HasSpares(Draft draft, Node away) => draft.Level >= FormatLevel.Eighth && away.IsSilent()
+        && draft.ReplicasOn(away.Id).All.Values.Any(replica => replica.Rebalancing && replica.IsServing());
 
     // A later leader has counted the silence only from its election, so the first time stays.
     private static long SilentSinceMs(Draft draft, Node node, NodeStatusChange change)

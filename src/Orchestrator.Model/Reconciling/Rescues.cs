@@ -5,13 +5,14 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 
-/// <summary>Gives a service a successor at once if all of its ready replicas are on silent nodes. It is a move, so the
-/// old replica serves on if it can, and stays if its node is back in time.</summary>
+/// <summary>Gives a service a successor at once if all of its ready replicas are on silent nodes. The other replicas
+/// there get <see cref="Spares"/> a little later. These are moves, so the old replica serves on if it can.</summary>
 internal static class Rescues
 {
     public static void Run(Round round)
     {
         var state = round.State;
+        Spares.Drop(round);
         var silent = state.Unsteady.Select(id => state.Nodes[id]).Where(node => node.IsSilent()).ToList();
         if (silent.Count == 0 || MassLoss.AreMany(silent.Count, state.Nodes.Values.Count(IsUp)))
             return;
@@ -20,13 +21,18 @@ internal static class Rescues
         var rescues = replicas.Where(replica => IsNeededNow(state, replica))
             .Select(replica => Propose(scheduler, state, replica)).Where(move => VoluntaryMoves.MayMove(state, move))
             .DistinctBy(move => move.Replica.ServiceId).Where(move => !HasOther(state, move.Replica.ServiceId));
-        foreach (var move in rescues.OrderByDescending(move => move.Replica.Spec.Priority))
+        var spares = replicas.Where(replica => Spares.IsDue(round, replica))
+            .Select(replica => Propose(scheduler, state, replica));
+        foreach (var move in ByPriority(rescues).Concat(ByPriority(spares)).DistinctBy(move => move.Replica.Id))
             VoluntaryMoves.TryMove(round, move);
         foreach (var replica in replicas.Where(replica => replica.Rebalancing))
             if (FindStuck(state, replica) is { } stuck)
                 VoluntaryMoves.TryMove(
                     round, Propose(scheduler, state, replica) with { Stuck = stuck, SinceMs = long.MaxValue });
     }
+
+    private static IEnumerable<MoveProposal> ByPriority(IEnumerable<MoveProposal> moves) =>
+        moves.OrderByDescending(move => move.Replica.Spec.Priority);
 
     private static MoveProposal Propose(Scheduler scheduler, ClusterState state, Replica replica) =>
         new MoveProposal(replica, () => FindTarget(scheduler, state.Services[replica.ServiceId], replica))

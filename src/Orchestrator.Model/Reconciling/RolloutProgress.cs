@@ -142,11 +142,15 @@ internal sealed class RolloutProgress
 
     /// <summary>Returns how many further slots may be replaced now.</summary>
     /// <param name="views">The slots, with the decisions that were made about them so far.</param>
-    public ReplacementBudget Budget(List<SlotView> views)
+    /// <param name="mayGrow">True if each new replica starts beside its old one.</param>
+    public ReplacementBudget Budget(List<SlotView> views, bool mayGrow)
     {
         var busy = views.Where(v => !_troubled.Contains(v) && IsBusy(v)).ToHashSet();
+        // Each replica that has held lets one more start, unless the user has chosen the pace.
+        var held = mayGrow && _policy.IsDefault(DefaultKeys.Parallelism) && _policy.DelayMs == 0
+            ? views.Count(view => view.Up.Exists(IsCurrent) && !IsBusy(view) && !_troubled.Contains(view)) : 0;
         return new(busy, views.Where(HasBegun).ToHashSet(),
-            IsStopped || WakesFirst ? 0 : Parallelism - busy.Count, _canariesLeft);
+            IsStopped || WakesFirst ? 0 : Parallelism + held - busy.Count, _canariesLeft);
     }
 
     /// <summary>Returns the state of the rollout, and adds an operation that stores it if it has changed.</summary>

@@ -249,7 +249,7 @@ internal sealed partial class ServiceRound(
     // After a move or a start-first update, the old replica stays until its successor has run for some time. It is not
     // enough that the successor runs, because one that crashes at once also runs for a moment.
     private bool CanGo(Replica other, Replica keeper) => keeper.IsServing()
-        && _groups.IsConfirmed(keeper)
+        && _groups.IsConfirmed(keeper) && !Spares.Stays(round.State, other, keeper)
         && (!IsKeptForProof(other, keeper) || _rollout.MayTakeOver(keeper, other, _views));
 
     // Returns whether the other replica must stay until its successor, "keeper", has run long enough to count as
@@ -437,7 +437,7 @@ internal sealed partial class ServiceRound(
                 Refill(view, old);
         // Replicas that are not ready for traffic are replaced first, because no client uses them.
         var next = _outdated.Where(o => !_rollout.IsTroubled(o.View)).OrderBy(o => o.Old.IsServing()).ThenBy(o => o.View.Number).ToList();
-        var budget = _rollout.Budget(_views);
+        var budget = _rollout.Budget(_views, mayGrow: !next.Exists(n => IsStopFirst(n.View)));
         foreach (var (view, old) in next.TakeWhile(n => budget.Takes(n.View) && TakesMemberTurn(n.Old)))
             if (!LacksRoomBeside(view, old))
                 Replace(view, old);

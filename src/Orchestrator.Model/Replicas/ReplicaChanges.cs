@@ -86,7 +86,10 @@ internal static class ReplicaChanges
             return Unknown(yield.ReplicaId);
         var next = replica.Copy();
         next.Rebalancing = !yield.Stays;
-        draft.Put(next);
+        if (yield.DropsSpare && draft.Level >= FormatLevel.Eighth)
+            ReturningReplicas.Keep(draft, replica);
+        else
+            draft.Put(next);
         return null;
     }
 

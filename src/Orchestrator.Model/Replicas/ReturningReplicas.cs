@@ -42,14 +42,20 @@ internal static class ReturningReplicas
         foreach (var replica in left.ToList())
         {
             var successors = Rivals(draft, replica).Where(r => r.IsLive()).ToList();
-            if (successors.Exists(r =>
+            if (!successors.Exists(r =>
                 r.IsServing() || r.SpecRevision != replica.SpecRevision || r.CreatedMs < silent.SilentSinceMs))
-                continue;
-            successors.ForEach(successor => draft.Stop(successor));
-            var next = replica.Copy();
-            next.Rebalancing = false;
-            PutAsNewest(draft, replica, next);
+                Keep(draft, replica);
         }
+    }
+
+    /// <summary>Calls the move of a replica off, as if it had never begun.</summary>
+    public static void Keep(Draft draft, Replica replica)
+    {
+        foreach (var successor in Rivals(draft, replica).Where(r => r.IsLive()).ToList())
+            draft.Stop(successor);
+        var next = replica.Copy();
+        next.Rebalancing = false;
+        PutAsNewest(draft, replica, next);
     }
 
     private static bool IsWorthKeeping(Observed observed) =>

@@ -12,16 +12,19 @@ namespace Orchestrator.Tests.Model.Reconciling;
 /// <summary>The defaults never do worse than stop-first and a pause.</summary>
 public sealed class DefaultRolloutTests
 {
-    [Fact]
-    public void A_quarter_of_the_replicas_start_beside_the_old_ones()
+    [Theory, InlineData(0, 6), InlineData(1000, 3)]
+    public void A_quarter_of_the_replicas_start_first_and_more_when_those_have_held(long delayMs, int most)
     {
-        var story = new UpdateStory(Resolve(Web("one", 10)));
+        ServiceSpec Paced(string image) =>
+            Resolve(Web(image, 10))[0].With(web => web.Update.DelayMs = delayMs);
+        var story = new UpdateStory(Paced("one"));
         var serving = Watch(story, state => Serving(state).Count());
         var starting = Watch(story, state => state.Replicas.Values.Count(r => r.State() < ReplicaState.Running));
 
-        story.Apply(Resolve(Web("two", 10)));
+        story.Apply(Paced("two"));
 
-        Assert.Equal((10, 3, false), (serving.Min(), starting.Max(), story.Web.IsUnderWay()));
+        Assert.Equal((10, most, false), (serving.Min(), starting.Max(), story.Web.IsUnderWay()));
+        Assert.Equal(3, starting.First(count => count > 0));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;
@@ -26,6 +27,57 @@ public sealed class HealingMoveTests
         Assert.True(_cluster.State.Nodes["a"].IsSilent());
         Assert.Equal(["a", "a", "b"], Places());
         Assert.True(_cluster.Live("web").Single(replica => replica.NodeId == "b").IsServing());
+    }
+
+    [Fact]
+    public void The_replicas_of_a_lost_node_run_elsewhere_within_eight_seconds()
+    {
+        _cluster.AddNode("b");
+        _cluster.Apply(Specs.Service("web", 4));
+
+        _cluster.PowerOff("a");
+        RunFor(8000 - SilenceLimits.Default.SilentMs);
+
+        Assert.True(_cluster.State.Nodes["a"].IsSilent());
+        Assert.Equal(4, _cluster.Live("web").Count(replica => replica.NodeId == "b" && replica.IsServing()));
+        Lose("a");
+        Assert.Equal(["b", "b", "b", "b"], Places());
+    }
+
+    [Theory, InlineData(1000), InlineData(2500), InlineData(12_000)]
+    public void A_dropout_stops_nothing_and_its_spares_go_again(long silentMs)
+    {
+        _cluster.AddNode("b");
+        _cluster.Apply(Specs.Service("web", 4));
+        var before = _cluster.Live("web").Select(replica => replica.Id).Order().ToList();
+
+        for (var dropout = 0; dropout < 2; dropout++)
+        {
+            _cluster.Cut("a");
+            RunFor(silentMs);
+            Assert.Equal(silentMs > 2000 ? 6 : 4, Places().Count);
+            _cluster.Return("a");
+            RunFor(5000);
+            Assert.Equal(before, _cluster.Live("web").Select(replica => replica.Id).Order());
+        }
+    }
+
+    [Fact]
+    public void A_spare_stays_if_the_node_is_back_without_its_containers()
+    {
+        _cluster.AddNode("b");
+        _cluster.Apply(Specs.Service("web", 2));
+        var old = _cluster.Live("web").Single(replica => replica.NodeId == "a");
+        _cluster.Cut("a");
+        RunFor(5000);
+        var spare = _cluster.Live("web").Single(replica => replica.Slot == old.Slot && replica.Id != old.Id);
+
+        _cluster.Return("a");
+        RunFor(1000);
+        _cluster.End(_cluster.State.Replicas[old.Id], 255);
+        RunFor(5000);
+
+        Assert.Equal(spare.Id, _cluster.Live("web").Single(replica => replica.Slot == old.Slot).Id);
     }
 
     [Fact]
@@ -125,6 +177,12 @@ public sealed class HealingMoveTests
 
         Assert.Equal(["a", "a"], Places());
         Assert.Null(_cluster.State.Nodes["b"].Absence);
+    }
+
+    private void RunFor(long ms)
+    {
+        for (var endMs = _cluster.NowMs + ms; _cluster.NowMs < endMs;)
+            _cluster.Step();
     }
 
     private void Lose(string node)
