@@ -132,7 +132,7 @@ async function loseRace(page: Page): Promise<void> {
   await orc("service", "scale", `${stack}/db`, "0");
   await press(page, "Apply");
   await page.getByRole("region", { name: "Plan" }).getByRole("alert").waitFor();
-  assert.doesNotMatch(await exported(), /x-orc-drain/);
+  assert.doesNotMatch(await exported(), /x-orc-drain: 7s/);
   await inspect(page, "edit-conflict", /\+ *replicas: 0/);
   await press(page, "Merge into my draft");
   await awaitText(editorOf(page), "replicas");

@@ -48,13 +48,15 @@ async function backUpToBucket(page: Page): Promise<void> {
   await send(page, { secretKey: "a wrong key" }, "orc cluster backup schedule s3://all/orc");
   await awaitRefusal(page, /./);
   await send(page, { secretKey }, "--secret-key-file FILE");
-  await awaitText(page, "The last one was made");
-  await page.keyboard.press("Escape");
+  await page.locator("dialog form").waitFor({ state: "detached" });
+  await act(page, "Back up now", {}, "orc cluster backup now");
   await checkAbsent(page, secretKey);
   await act(page, "Rehearse now", { stack }, `orc cluster backup rehearse ${stack}`);
   await finish(page, "has started from its backups");
   await inspect(page, "proofs", "Passed");
   await orc("cluster", "backup", "schedule", "--off");
+  await page.goto(`${url}#/volumes`);
+  await awaitText(cardOf(page, "Backups"), "Not running");
 }
 
 async function sendMail(page: Page): Promise<void> {

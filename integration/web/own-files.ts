@@ -95,10 +95,11 @@ async function edit(page: Page): Promise<void> {
 async function compareAndReturn(page: Page): Promise<void> {
   await page.getByText("Compare its files with the newest").click();
   await awaitText(page, "+VERSION=2");
-  await orc("service", "scale", `${stack}/web`, "0");
-  await awaitText(page, "replicas: 0 → 1");
   await press(page, "Show values");
   await inspect(page, "own-history", "# see .env");
+  await orc("service", "scale", `${stack}/web`, "0");
+  await awaitText(page, "replicas: 0 → 1");
+  await awaitText(page, "x-orc-keep");
   await press(page, "Return to this");
   await page.getByLabel(`Type ${stack} to confirm`).fill(stack);
   const dialog = page.getByRole("dialog", { name: `Return ${stack} to apply 1?` });

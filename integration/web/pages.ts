@@ -11,12 +11,20 @@ export async function apply(stack: string, compose: object, ...options: string[]
   await orc("apply", "-f", file, "--name", stack, ...options);
 }
 
-export function press(within: Page | Locator, name: string): Promise<void> {
-  return within.getByRole("button", { name, exact: true }).first().click();
+// A warning can depend on what other tests have left in the lab. A test that expects one reads it with `finish`.
+async function closeNote(within: Page | Locator): Promise<void> {
+  const note = ("page" in within ? within.page() : within).getByRole("dialog", { name: "done, but note this" });
+  if (await note.isVisible()) await note.getByRole("button", { name: "Done" }).click();
 }
 
-export function follow(within: Page | Locator, name: string): Promise<void> {
-  return within.getByRole("link", { name, exact: true }).first().click();
+export async function press(within: Page | Locator, name: string): Promise<void> {
+  if (name !== "Done") await closeNote(within);
+  await within.getByRole("button", { name, exact: true }).first().click();
+}
+
+export async function follow(within: Page | Locator, name: string): Promise<void> {
+  await closeNote(within);
+  await within.getByRole("link", { name, exact: true }).first().click();
 }
 
 export function awaitText(within: Page | Locator, text: string | RegExp): Promise<void> {

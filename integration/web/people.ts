@@ -131,6 +131,7 @@ async function limit(page: Page): Promise<void> {
   await press(page, "Cancel");
   await act(row, "Allow", { permit: "cap:NET_ADMIN" }, `orc stack allow ${stack} cap:NET_ADMIN`);
   await act(row, "Set quota", { replicas: "4", memory: "512" }, "--replicas 4 --memory 512M");
+  await finish(page, "needs deploy.resources.limits.memory");
   await act(page, "Allow for a new stack", { stack: "future", permit: "port:80" }, "orc stack allow future port:80");
   await awaitText(row, "of 512 MiB");
   const future = rowOf(page, "future");

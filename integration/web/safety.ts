@@ -71,11 +71,13 @@ async function removeStack(page: Page): Promise<void> {
   const before = await read();
   await page.goto(`${url}#/secrets`);
   await act(rowOf(page, `${stack}/db`), "Rotate", { confirmName: "password" }, `orc secret rotate ${stack}/password`);
+  await finish(page, "a database keeps its old password");
   while ((await read().catch(() => before)) === before) await page.waitForTimeout(300);
   await page.goto(`${url}#/stacks/${stack}`);
   await press(page, "Remove");
   await awaitText(page.getByRole("dialog"), "whose value returns with the stack");
-  await inspect(page, "stack-removal", volume);
+  await awaitText(page.getByRole("dialog"), volume);
+  await inspect(page, "stack-removal", "Applies");
   await send(page, { confirmName: stack }, `orc stack rm ${stack}`);
   await page.getByRole("heading", { name: "Overview" }).waitFor();
   await orc("stack", "rm", stack, "--wait").catch(() => {});
@@ -94,7 +96,7 @@ async function useTrash(page: Page): Promise<void> {
   await follow(page, "Volumes");
   const row = cardOf(page, "Trash").getByRole("row").filter({ hasText: volume }).first();
   await inspect(page, "trash", "The machines keep these files");
-  await press(page, "Search");
+  await press(page, "Search everything");
   await page.keyboard.type(volume);
   await awaitText(page.getByRole("dialog"), "in the trash");
   await page.keyboard.press("Escape");

@@ -39,7 +39,7 @@ internal sealed class StoredVolumeBackups(
                      };
         return new ListVolumeBackupsResponse
         {
-            Schedules = { VolumeScheduling.WithoutSecrets(schedule) }, Backups = { backups }, Earlier = { former },
+            Schedules = { Show(store.State, [schedule]) }, Backups = { backups }, Earlier = { former },
         };
     }
 
@@ -193,9 +193,16 @@ internal sealed class StoredVolumeBackups(
         string.Join(", ", parts.Skip(1).Select(part => part.Schedule.Volume)) is { Length: > 0 } others
             ? $"; the restore also replaces the files of {others}" : "";
 
+    private static IEnumerable<VolumeSchedule> Show(ClusterState state, IEnumerable<VolumeSchedule> schedules)
+    {
+        var saved = new SavedData(state);
+        return schedules.Select(
+            each => new VolumeSchedule(VolumeScheduling.WithoutSecrets(each)) { Rests = saved.Rests(each) });
+    }
+
     private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
     {
-        Schedules = { state.Cluster!.VolumeSchedules.Select(VolumeScheduling.WithoutSecrets) },
+        Schedules = { Show(state, state.Cluster!.VolumeSchedules) },
         Data = { DataBackups.Of(state) },
         Unscheduled =
         {

@@ -34,7 +34,7 @@ export function Backups({ subject, schedule }: { subject: Subject; schedule?: Sc
   );
   return (
     <Card title={subject.node ? `Backups on ${subject.node}` : "Backups"} actions={actions}>
-      <BackupFacts record={schedule?.record} />
+      <BackupFacts record={schedule?.record} rests={schedule?.rests} />
       {schedule && (
         <StoredBackups key={schedule.record?.done?.name} subject={subject} check={schedule.record?.checked} />
       )}

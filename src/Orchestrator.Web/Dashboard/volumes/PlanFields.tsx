@@ -45,28 +45,31 @@ export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; val
   );
 }
 
-export function BackupState({ record }: { record?: Message<"BackupRecord"> }) {
+type Backups = { record?: Message<"BackupRecord">; rests?: boolean };
+
+export function BackupState({ record, rests }: Backups) {
   if (record?.failed)
     return (
       <>
-        <Badge tone="bad">Failed</Badge> <Prose text={record.failed.error} />
+        <Badge tone="bad">Failed</Badge> <Prose text={`${record.failed.error}.`} />
       </>
     );
   if (record?.checked?.error)
     return (
       <>
-        <Badge tone="bad">Damaged</Badge> <Prose text={`A stored backup cannot be read: ${record.checked.error}`} />
+        <Badge tone="bad">Damaged</Badge> <Prose text={`A stored backup cannot be read: ${record.checked.error}.`} />
       </>
     );
+  if (rests) return <Badge tone="idle">Not running</Badge>;
   return record?.plan ? <Badge tone="good">Scheduled</Badge> : <Badge tone="warn">No regular backup</Badge>;
 }
 
-export function BackupFacts({ record }: { record?: Message<"BackupRecord"> }) {
+export function BackupFacts({ record, rests }: Backups) {
   const { plan, done } = record ?? {};
   return (
     <ul>
       <li>
-        <BackupState record={record} />{" "}
+        <BackupState record={record} rests={rests} />{" "}
         {plan && (
           <>
             <code>{showPlan(plan).at}</code> to <code>{plan.place}</code>, which keeps {describeKept(showPlan(plan))}.

@@ -73,7 +73,7 @@ function scheduleColumns(volumes: Volume[]): Column<Message<"VolumeSchedule">>[]
       ({ volume, node }) => (node ? `${volume} on ${node}` : volume),
       ({ volume }) => linkToVolume(volume),
     ),
-    { title: "State", cell: ({ record }) => <BackupState record={record} /> },
+    { title: "State", cell: (schedule) => <BackupState {...schedule} /> },
     timeColumn("Last backup", ({ record }) => record?.done?.atMs),
     textColumn("Schedule", ({ record }) => record?.plan?.schedule ?? ""),
     textColumn("Place", ({ record }) => record?.plan?.place ?? ""),

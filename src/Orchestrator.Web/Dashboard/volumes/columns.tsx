@@ -45,7 +45,9 @@ function Machine({ volume: { hostname, copy } }: { volume: Volume }) {
   return (
     <>
       <a href={linkTo(`machine/${hostname}`)}>{hostname}</a>{" "}
-      {copy?.removedNode ? <Badge tone="bad">Removed</Badge> : status === "NODE_DOWN" && <Badge tone="bad">Down</Badge>}{" "}
+      {(copy?.removedNode || status === "NODE_DOWN") && (
+        <Badge tone="bad">{copy?.removedNode ? "Removed" : "Down"}</Badge>
+      )}{" "}
       {copy?.server && <Badge tone="info">Shared with all machines</Badge>}
     </>
   );

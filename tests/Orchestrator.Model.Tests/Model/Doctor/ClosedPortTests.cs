@@ -7,9 +7,9 @@ namespace Orchestrator.Tests.Model.Doctor;
 public sealed class ClosedPortTests
 {
     [Theory]
-    [InlineData(8080, 60_000, 1)]
-    [InlineData(80, 60_000, 0)]
-    [InlineData(8080, 0, 0)]
+    [InlineData(80, 60_000, 1)]
+    [InlineData(8080, 60_000, 0)]
+    [InlineData(80, 0, 0)]
     public void A_route_is_a_problem_if_the_replicas_keep_listening_elsewhere(int port, long afterMs, int problems)
     {
         var cluster = new ReleaseStory(ReleaseStory.Plain("web").Route("shop.test")).Cluster;

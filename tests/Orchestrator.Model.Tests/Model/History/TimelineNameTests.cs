@@ -25,8 +25,7 @@ public sealed class TimelineNameTests
     [Fact]
     public void A_failed_apply_has_its_number_and_its_user()
     {
-        _story.Put(ReleaseStory.Plain("web", "bad"));
-        _story.StepUntil(() => _story.Failure is not null);
+        _story.Apply(ReleaseStory.Plain("web", "bad"), ReleaseStory.Plain("cache"));
 
         _story.TakeBack();
 
@@ -54,13 +53,13 @@ public sealed class TimelineNameTests
             SteerRollout = new SteerRollout { ServiceId = "shop/web", Verb = RolloutVerb.RolloutRestart },
         });
 
-        Assert.Contains("stack shop: bob restarted service web", _texts);
+        Assert.Contains("stack shop: context:bob restarted service web", _texts);
         Assert.Equal(revision, StackEdits.RevisionOf(_story.Cluster.State, "shop"));
     }
 
     private void DoAsBob(Operation operation) => Assert.Null(_story.Cluster.Propose(new Change
     {
         NowMs = _story.Cluster.NowMs, Operations = { operation },
-        Actor = new Actor { Kind = ActorKind.ActorPerson, Name = "bob", Login = "1" },
+        Actor = new Actor { Kind = ActorKind.ActorPerson, Name = "bob" },
     }).Refusal);
 }
