@@ -8,7 +8,7 @@ namespace Orchestrator.Agent.History;
 /// <summary>Sends the logs of a drained node, and takes those of another one into the archive.</summary>
 public sealed class LogCopies(LogArchive archive) : IDisposable
 {
-    private const int PieceBytes = 256 << 10, NameLengthMax = 250;
+    private const int PieceBytes = 256 << 10, MaxNameLength = 250;
 
     private readonly SemaphoreSlim _turn = new SemaphoreSlim(1, 1);
 
@@ -76,7 +76,7 @@ public sealed class LogCopies(LogArchive archive) : IDisposable
         foreach (var path in Directory.EnumerateFiles(directory))
         {
             using var file = File.OpenHandle(path, access: FileAccess.Write);
-            RandomAccess.FlushToDisk(file);
+            DurableFile.Flush(file, path);
         }
         var endedMs = Math.Clamp(first.EndedMs, 0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         archive.EndArrival(first.Log, DateTime.UnixEpoch.AddMilliseconds(endedMs));
@@ -84,7 +84,7 @@ public sealed class LogCopies(LogArchive archive) : IDisposable
     }
 
     private static string CheckName(LogPiece piece) =>
-        new[] { piece.Log, piece.File }.All(name => name.Length is > 0 and <= NameLengthMax
+        new[] { piece.Log, piece.File }.All(name => name.Length is > 0 and <= MaxNameLength
             && name.IndexOfAny(['/', '\0']) < 0)
         && ReplicaLog.InArchive(piece.Log) is not null
         && (RequestFiles.Contains(piece.File) || LogPart.Of(new FileInfo(piece.File)) is not null)

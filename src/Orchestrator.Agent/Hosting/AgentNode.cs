@@ -139,14 +139,15 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var node = BackgroundLoop.Vital("node", stop => ServeAsync(
             membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
             reports, lease, around, kept, machine, logger, stop));
-        var events = new BackgroundLoop(
-            "events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
         StartCleaning(local, replicas, listed, pulls.Awaited, kept, builder);
-        BackgroundLoop[] loops = [events, .. LoopsOfDisk(dispatcher, images, logs, logger), node];
+        BackgroundLoop[] loops = [EventsOf(around, local, listed), .. OfDisk(dispatcher, images, logs, logger), node];
         await EndAsync(await Task.WhenAny(_loops.RunAsync(loops, cancellationToken)), dispatcher, cancellationToken);
     }
 
-    private BackgroundLoop[] LoopsOfDisk(
+    private static BackgroundLoop EventsOf(ReplicaSurroundings around, LocalTable local, ReplicaList listed) =>
+        new BackgroundLoop("events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
+
+    private BackgroundLoop[] OfDisk(
         Dispatcher.DispatcherClient servers, ImageStore images, LogArchive logs, ILogger logger) =>
     [
         new BackgroundLoop("cleaning of images", stop => _cleaning.RunAsync(servers, stop)),

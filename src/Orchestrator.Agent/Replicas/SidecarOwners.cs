@@ -105,7 +105,8 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
         var chosen = sidecar.Spec.Container.Labels.GetValueOrDefault(DebugSpecs.ReplicaLabel);
         for (var (seen, isFirst) = (time.GetTimestamp(), true); ; isFirst = false)
         {
-            var coming = Replicas().Where(r => IsComing(r, sidecar.Stack, service) && r.Id == (chosen ?? r.Id)).ToList();
+            var coming = Replicas().Where(r => IsComing(r, sidecar.Stack, service) && r.Id == (chosen ?? r.Id))
+                .ToList();
             if (coming.Where(r => r.Observed.State == ReplicaState.Running).MaxBy(r => r.Observed.StartedMs) is { } up)
                 return up;
             if (coming.Count > 0)

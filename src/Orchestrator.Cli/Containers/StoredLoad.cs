@@ -16,7 +16,7 @@ internal sealed class StoredLoad
     private const int CallsAtOnce = 8;
 
     // The names are in the order of the enum Metric.
-    private static readonly string[] s_fields =
+    private static readonly string[] SeriesFields =
     [
         "cpus", "memoryBytes", "receivedBytesPerSecond", "sentBytesPerSecond", "readBytesPerSecond",
         "writtenBytesPerSecond", "usedDiskShare", "requestsPerSecond", "errorsPerSecond", "medianSeconds",
@@ -77,7 +77,7 @@ internal sealed class StoredLoad
     };
 
     private static JsonObject Name(IEnumerable<float> values) =>
-        new JsonObject(s_fields.Zip(values, (name, value) => KeyValuePair.Create<string, JsonNode?>(name, value)));
+        new JsonObject(SeriesFields.Zip(values, (name, value) => KeyValuePair.Create<string, JsonNode?>(name, value)));
 
     private static string NameOf(string subject) => subject.Split(':', 2)[1];
 }

@@ -14,7 +14,7 @@ namespace Orchestrator.Control.History;
 internal sealed class HistoryQueries(
     ReplicatedStore store, HistoryServers servers, HistoryRecorder recorder, NodeRelay relay, TimeProvider time)
 {
-    private const int PointsMost = 2000, UsualEvents = 200, EventsMost = 1000, TextMost = 1000, StatusesMost = 20;
+    private const int PointsMost = 2000, UsualEvents = 200, EventsMost = 1000, TextMost = 1000, MaxStatuses = 20;
     private const long HourMs = 3_600_000, NanosecondsPerMs = 1_000_000, LatestMs = long.MaxValue / 2_000_000;
 
     public Task<MetricSeries> ReadMetricsAsync(ReadMetricsRequest request, Caller caller, CancellationToken _)
@@ -95,8 +95,8 @@ internal sealed class HistoryQueries(
         CheckTimes(request.SinceMs, request.UntilMs);
         if (request.Text.Length + request.Source.Length > TextMost || request.Text.Contains('\n'))
             throw Refusals.Invalid($"the text of a search must be one line of up to {TextMost} characters");
-        if (request.Statuses.Count > StatusesMost || !request.Statuses.All(AccessRecord.IsStatusPattern))
-            throw Refusals.Invalid($"a search takes up to {StatusesMost} statuses, such as 404 or 5xx");
+        if (request.Statuses.Count > MaxStatuses || !request.Statuses.All(AccessRecord.IsStatusPattern))
+            throw Refusals.Invalid($"a search takes up to {MaxStatuses} statuses, such as 404 or 5xx");
         if (request.Source.Split('/') is [var stack, _])
             caller.Need(Right.Logs, stack);
         Restrict(request.Stacks, caller, Right.Logs);

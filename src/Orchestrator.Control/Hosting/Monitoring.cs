@@ -7,6 +7,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Control.Replicas;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.History;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;

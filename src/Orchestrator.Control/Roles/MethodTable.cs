@@ -106,7 +106,7 @@ internal static class MethodTable
         OnStack<ExecInput>("Api/Exec", Shell, (r, of) => of.Replica(r.Start?.Replica),
             r => r.Start?.Attach == true ? $"attach to {r.Start.Replica}"
                 : $"exec {Program(r.Start?.Command)} in {r.Start?.Replica}")
-            with { RightFor = request => request is ExecInput { Start: { Attach: true, Debugs: false } } ? Deploy : null },
+            with { RightFor = r => r is ExecInput { Start: { Attach: true, Debugs: false } } ? Deploy : null },
         OnStack<LocalName>("LocalContainers/Top", Shell, (r, of) => of.Replica(r.Name)),
         OnStack<KillLocalRequest>("LocalContainers/Kill", Operate, (r, of) => of.Replica(r.Name),
             r => $"send signal {r.Signal} to {r.Name}"),

@@ -20,7 +20,8 @@ internal sealed class Targets(ClusterState state, Caller caller)
     public string Service(string name) => Lookup.Service(Seen, name).Stack;
 
     public string? Run(StartRunRequest run) => run.Project is { } project ? project.Spec?.Name
-        : run.Debug is not null ? Replica(run.Service) : run.Service.Length > 0 ? Service(run.Service) : Lookup.RunStack;
+        : run.Debug is not null ? Replica(run.Service)
+        : run.Service.Length > 0 ? Service(run.Service) : Lookup.RunStack;
 
     /// <summary>Accepts the name of a service, too.</summary>
     public string Replica(string? name) =>

@@ -58,5 +58,3 @@ internal sealed class ForwardedLog
             timeNs > TimeNs ? new Place(timeNs, 1) : timeNs == TimeNs ? new Place(timeNs, Lines + 1) : this;
     }
 }
-
-internal readonly record struct ForwardedLine(ForwardedLog Log, LogEntry Entry, ForwardedLog.Place Place);

@@ -7,7 +7,7 @@ namespace Orchestrator.Engine.Logs;
 /// container.</summary>
 public sealed class LogForwarding(long queueBytes = 32 << 20) : IDisposable
 {
-    private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FarewellTimeout = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new CancellationTokenSource();
     private readonly ConcurrentDictionary<LogReceiver, Lazy<LogQueue>> _queues = [];
@@ -39,7 +39,7 @@ public sealed class LogForwarding(long queueBytes = 32 << 20) : IDisposable
     {
         _stop.Cancel();
         var queues = _queues.Values.Select(queue => queue.Value).ToList();
-        Task.WaitAll([.. queues.Select(queue => queue.EndAsync())], s_farewell);
+        Task.WaitAll([.. queues.Select(queue => queue.EndAsync())], FarewellTimeout);
         queues.ForEach(queue => queue.Dispose());
     }
 

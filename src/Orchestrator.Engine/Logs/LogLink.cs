@@ -13,7 +13,8 @@ namespace Orchestrator.Engine.Logs;
 /// drop lines without telling how many.</summary>
 internal sealed class LogLink(LogReceiver receiver) : IDisposable
 {
-    private static readonly TimeSpan s_connecting = TimeSpan.FromSeconds(10), s_busy = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(2);
 
     private readonly MessageFramer _framer =
         new MessageFramer(receiver.Address.Scheme == "tcp+tls" ? FramingType.OCTET_COUNTING : FramingType.LF);
@@ -29,7 +30,7 @@ internal sealed class LogLink(LogReceiver receiver) : IDisposable
         {
             foreach (var line in lines)
                 while (!TryJournal(line))
-                    await Task.Delay(s_busy, stop);
+                    await Task.Delay(BusyPause, stop);
             return;
         }
         // The kernel accepts one more write after the receiver has closed the connection, and its lines would be lost.
@@ -76,7 +77,7 @@ internal sealed class LogLink(LogReceiver receiver) : IDisposable
 
     private async Task ConnectAsync(CancellationToken stop)
     {
-        using var limit = new TimeLimit(s_connecting, stop);
+        using var limit = new TimeLimit(ConnectTimeout, stop);
         var address = receiver.Address;
         if (address.Host.Length > 0)
             await ConnectAsync(new DnsEndPoint(address.IdnHost, address.Port), limit.Token);

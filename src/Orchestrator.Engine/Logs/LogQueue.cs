@@ -14,9 +14,9 @@ internal sealed class LogQueue : IDisposable
     // A line costs this much memory beside its text.
     private const int LineBytes = 96, BatchLines = 512;
 
-    private static readonly Backoff s_waits = new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(3));
-    private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(30), s_remembered = TimeSpan.FromHours(1);
-    private static readonly TimeSpan s_saving = TimeSpan.FromSeconds(1);
+    private static readonly Backoff Waits = new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(3));
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(30), RememberedTime = TimeSpan.FromHours(1);
+    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(1);
 
     private readonly Channel<ForwardedLine> _lines = Channel.CreateUnbounded<ForwardedLine>();
     private readonly CancellationTokenSource _stop = new CancellationTokenSource();
@@ -34,8 +34,8 @@ internal sealed class LogQueue : IDisposable
 
     public Task Sending { get; }
 
-    public string? Trouble => (_failure is { } failure && Stopwatch.GetElapsedTime(failure.Since) > s_quiet
-        ? failure.Reason : null, _lostLines > 0 && Stopwatch.GetElapsedTime(_lostAt) < s_remembered) switch
+    public string? Trouble => (_failure is { } failure && Stopwatch.GetElapsedTime(failure.Since) > QuietTime
+        ? failure.Reason : null, _lostLines > 0 && Stopwatch.GetElapsedTime(_lostAt) < RememberedTime) switch
     {
         (null, false) => null,
         (null, true) => $"the log driver has lost {_lostLines} lines for {_receiver}; `orc logs` may still have them",
@@ -89,7 +89,7 @@ internal sealed class LogQueue : IDisposable
                 _unsaved.Add(line.Log);
             }
             // A place is saved once in a second, and always before a pause.
-            if (Stopwatch.GetElapsedTime(_savedAt) > s_saving || !await HasMoreSoonAsync())
+            if (Stopwatch.GetElapsedTime(_savedAt) > SavePeriod || !await HasMoreSoonAsync())
                 Save();
         }
         Save();
@@ -100,7 +100,7 @@ internal sealed class LogQueue : IDisposable
         if (_lines.Reader.TryPeek(out _))
             return true;
         var next = _lines.Reader.WaitToReadAsync(CancellationToken.None).AsTask();
-        return await Task.WhenAny(next, Task.Delay(s_saving, CancellationToken.None)) == next;
+        return await Task.WhenAny(next, Task.Delay(SavePeriod, CancellationToken.None)) == next;
     }
 
     private void Save()
@@ -113,7 +113,7 @@ internal sealed class LogQueue : IDisposable
 
     private async Task<bool> DeliverAsync(LogLink link, List<ForwardedLine> batch)
     {
-        for (var wait = s_waits.First; !_stop.IsCancellationRequested; wait = s_waits.Next(wait))
+        for (var wait = Waits.First; !_stop.IsCancellationRequested; wait = Waits.Next(wait))
             try
             {
                 await link.SendAsync(batch, _stop.Token);

@@ -10,14 +10,14 @@ namespace Orchestrator.Engine.Logs;
 internal static class SyslogMessages
 {
     // A longer line becomes several messages, as with Docker. Each one then fits into a datagram.
-    private const int CharactersMax = 16 << 10;
+    private const int MaxCharacters = 16 << 10;
 
-    private static readonly ConditionalWeakTable<LogDriver, SyslogFormatterBase> s_formatters = [];
+    private static readonly ConditionalWeakTable<LogDriver, SyslogFormatterBase> Formatters = [];
 
     public static IEnumerable<string> Of(ForwardedLine line)
     {
         var (driver, entry) = (line.Log.Driver, line.Entry);
-        var formatter = s_formatters.GetValue(driver, CreateFormatter);
+        var formatter = Formatters.GetValue(driver, CreateFormatter);
         var time = DateTimeOffset.UnixEpoch.AddTicks(entry.TimeNs / TimeSpan.NanosecondsPerTick).ToLocalTime();
         var level = entry.Stderr ? LogEventLevel.Error : LogEventLevel.Information;
         // The daemon behind a socket of the machine adds the time and the host itself, and would take ours for text.
@@ -25,8 +25,8 @@ internal static class SyslogMessages
             ? $"<{formatter.CalculatePriority(level)}>{driver.Tag}: {text}"
             : formatter.FormatMessage(new LogEvent(time, level, null, new MessageTemplate([new TextToken(text)]), []));
         var whole = Encoding.UTF8.GetString(entry.Text.Span);
-        return whole.Length <= CharactersMax ? [Format(whole)]
-            : whole.Chunk(CharactersMax).Select(part => Format(new string(part)));
+        return whole.Length <= MaxCharacters ? [Format(whole)]
+            : whole.Chunk(MaxCharacters).Select(part => Format(new string(part)));
     }
 
     private static SyslogFormatterBase CreateFormatter(LogDriver driver) => driver.IsRfc3164

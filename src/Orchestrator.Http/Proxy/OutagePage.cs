@@ -8,7 +8,7 @@ namespace Orchestrator.Http.Proxy;
 internal static class OutagePage
 {
     // A cache must not show the outage after its end, or give the page to a program.
-    private static readonly HeaderEdit[] s_headers =
+    private static readonly HeaderEdit[] PageHeaders =
         [HeaderEdit.Set("Content-Type", "text/html; charset=utf-8"), HeaderEdit.Set("Cache-Control", "no-store")];
 
     /// <summary>Browsers ask for HTML by name when they load a page, but not for scripts, images or data.</summary>
@@ -18,7 +18,7 @@ internal static class OutagePage
     /// <param name="own">The page of the route, if it has one.</param>
     public static OwnAnswer Of(OwnAnswer text, byte[]? own) => new OwnAnswer(
         text.Status, own ?? Encoding.UTF8.GetBytes(Write(Encoding.UTF8.GetString(text.Body).Trim())),
-        [.. s_headers, .. text.Headers.Skip(1)]);
+        [.. PageHeaders, .. text.Headers.Skip(1)]);
 
     private static string Write(string reason) => $$"""
         <!doctype html>

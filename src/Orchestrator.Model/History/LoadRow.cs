@@ -6,12 +6,12 @@ namespace Orchestrator.Model.History;
 /// <param name="AtMs">The beginning of the step with the peak, or with the first of the worst failures.</param>
 public sealed record LoadRow(string Name, string Chart, string Peak, long AtMs)
 {
-    public const int ColumnsMost = 24;
+    public const int MaxColumns = 24;
 
     private const string Bars = "▁▂▃▄▅▆▇█";
     private const char Empty = '·', Restart = 'R', OomKill = 'K';
 
-    private static readonly (Metric Metric, string Name, Func<float, string> Show)[] s_metrics =
+    private static readonly (Metric Metric, string Name, Func<float, string> Show)[] ShownMetrics =
     [
         (Metric.Cpu, "cpu", cores => Write($"{cores:0.00} cores")),
         (Metric.Memory, "memory", bytes => Amount.Bytes((long)bytes)),
@@ -29,13 +29,13 @@ public sealed record LoadRow(string Name, string Chart, string Peak, long AtMs)
             return [];
         var firstMs = sinceMs - sinceMs % series.StepMs;
         var steps = (untilMs - firstMs) / series.StepMs + 1;
-        var width = (int)Math.Clamp(steps, 1, ColumnsMost);
+        var width = (int)Math.Clamp(steps, 1, MaxColumns);
         var points = series.Points.ToLookup(
             point => Math.Clamp((point.AtMs - firstMs) / series.StepMs * width / steps, 0, width - 1));
         var columns = Enumerable.Range(0, width).Select(column => points[column].ToList()).ToList();
         return
         [
-            .. from each in s_metrics
+            .. from each in ShownMetrics
                let peak = series.Points.MaxBy(point => PeakOf(point, each.Metric))!
                let highest = PeakOf(peak, each.Metric)
                where highest > 0 || each.Metric <= Metric.Memory

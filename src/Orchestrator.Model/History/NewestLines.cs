@@ -17,8 +17,8 @@ public sealed class NewestLines(int limit)
 
     public void Add(LogLine line) => Add(line, repetition: 0);
 
-    /// <summary>If the part is cut off, so is the whole result, because it would have a gap that nobody sees. Lines that
-    /// another part has brought are left out, because a drain copies logs to a second node.</summary>
+    /// <summary>If the part is cut off, so is the whole result, because it would have a gap that nobody sees. Lines
+    /// that another part has brought are left out, because a drain copies logs to a second node.</summary>
     public void Add(FoundLines part)
     {
         var counts = new Dictionary<LogLine, int>();

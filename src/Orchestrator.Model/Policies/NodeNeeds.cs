@@ -87,7 +87,7 @@ public static partial class NodeNeeds
             .Select(port => new Need("ports", "port", $"{port.Published}")),
     ];
 
-    // The agent sends the lines as root, from the node's own network. They could forge its logs, or talk to its sockets.
+    // The agent sends the lines as root, from the node's network. They could forge its logs, or talk to its sockets.
     private static IEnumerable<Need> OfLog(LogOptions? log)
     {
         if (log is not { Driver.Length: > 0 } || LogDrivers.FindReceiver(log) is not { } receiver)

@@ -9,13 +9,13 @@ public static partial class LogDrivers
     public const string Address = "syslog-address", Facility = "syslog-facility", Format = "syslog-format";
     public const string Authority = "syslog-tls-ca-cert", SkipsCheck = "syslog-tls-skip-verify", Tag = "tag";
 
-    private const int ValueLengthMax = 200;
+    private const int MaxValueLength = 200;
 
     // The place of a name is the number of its facility.
-    private static readonly string[] s_facilities =
+    private static readonly string[] Facilities =
     [
-        "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp", "", "", "",
-        "", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7",
+        "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp",
+        "", "", "", "", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7",
     ];
 
     public static IReadOnlyList<string> Keys { get; } = [Address, Facility, Format, Authority, SkipsCheck, Tag];
@@ -32,7 +32,7 @@ public static partial class LogDrivers
     /// <summary>Returns what the option expects, or null if the value is good.</summary>
     public static string? FindExpected(string key, string value) => key switch
     {
-        _ when value.Length > ValueLengthMax => $"up to {ValueLengthMax} characters",
+        _ when value.Length > MaxValueLength => $"up to {MaxValueLength} characters",
         _ when value.Any(char.IsControl) => "one line of text",
         Address when ParseAddress(value) is null =>
             "an address such as tcp://HOST:514, udp://HOST, tcp+tls://HOST:6514 or unixgram:///dev/log",
@@ -57,7 +57,7 @@ public static partial class LogDrivers
     public static Uri? FindReceiver(LogOptions log) => log.Driver == Journald
         ? new Uri("journald:///run/systemd/journal/socket") : ParseAddress(log.Option(Address, "unixgram:///dev/log"));
 
-    public static int ParseFacility(string name) => name.Length == 0 ? -1 : Array.IndexOf(s_facilities, name);
+    public static int ParseFacility(string name) => name.Length == 0 ? -1 : Array.IndexOf(Facilities, name);
 
     public static string Option(this LogOptions log, string key, string usual = "") =>
         log.DriverOptions.GetValueOrDefault(key) is { Length: > 0 } value ? value : usual;

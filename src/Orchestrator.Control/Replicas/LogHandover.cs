@@ -8,7 +8,7 @@ using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
 
-namespace Orchestrator.Control.History;
+namespace Orchestrator.Control.Replicas;
 
 /// <summary>Copies the logs of drained nodes to one that stays. It runs on the leader.</summary>
 /// <param name="counters">Returns the newest measurements by node id.</param>
@@ -19,7 +19,7 @@ internal sealed class LogHandover(
     private const long PeriodMs = 300_000, OverlapMs = 10_000;
     private const string Methods = $"/{MethodBinder.Package}.NodeHistory";
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200), s_silence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200), SilenceTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Attempt> _attempts = [];
 
@@ -50,7 +50,7 @@ internal sealed class LogHandover(
             using (var period = new TimeLimit(TimeSpan.FromMilliseconds(PeriodMs), stop))
                 await ((Task)store.WaitForRevisionAfterAsync(state.Revision, period.Token))
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(s_pause, time, stop);
+            await Task.Delay(Pause, time, stop);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class LogHandover(
 
     private async Task<KeepLogsResponse> CopyAsync(Node node, Node heir, SendLogsRequest asked, CancellationToken stop)
     {
-        using var limit = new TimeLimit(s_silence, stop);
+        using var limit = new TimeLimit(SilenceTimeout, stop);
         var (pieces, kept) = (Channel.CreateBounded<LogPiece>(4), new KeepLogsResponse());
         async Task SendAsync(CancellationToken ended)
         {
