@@ -76,8 +76,10 @@ internal sealed class NodeHistoryEndpoint(
         var stop = context.CancellationToken;
         await responses.WriteAsync(new LogLine(), stop);
         var slots = archive.Read(Ended, request).Select(lines => lines.ToAsyncEnumerable());
-        await foreach (var line in LogOrder.MergeAsync([.. slots], stop))
-            await responses.WriteAsync(line, stop);
+        var merged = LogOrder.MergeAsync([.. slots], stop)
+            .TakeWhile(line => request.UntilMs == 0 || line.TimeNs / 1_000_000 <= request.UntilMs);
+        await foreach (var message in LogBatches.Pack(merged, request.Batches, stop))
+            await responses.WriteAsync(message, stop);
     }
 
     public override async Task SendLogs(

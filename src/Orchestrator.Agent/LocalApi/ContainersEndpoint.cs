@@ -145,8 +145,9 @@ internal sealed class ContainersEndpoint(MachineUseCases machine, ReplicaList re
     {
         using var stop = StopOf(context);
         var query = new LogQuery(request.Tail, request.SinceNs, request.Follow) { UntilNs = request.UntilNs };
-        await foreach (var line in machine.Logs.ReadAsync(request.Name, query, stop.Token))
-            await responses.WriteAsync(line, stop.Token);
+        var lines = machine.Logs.ReadAsync(request.Name, query, stop.Token);
+        await foreach (var message in LogBatches.Pack(lines, request.Batches, stop.Token))
+            await responses.WriteAsync(message, stop.Token);
     }
 
     public override async Task Events(

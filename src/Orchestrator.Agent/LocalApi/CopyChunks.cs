@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.LocalApi;
@@ -7,11 +8,9 @@ namespace Orchestrator.Agent.LocalApi;
 /// <summary>Sends and receives files and archives in the messages of gRPC calls.</summary>
 internal static class CopyChunks
 {
-    private const int ChunkBytes = 128 * 1024;
-
     /// <summary>Sends a stream in chunks. Disposing it sends the last one.</summary>
     public static ChunkWriter Write(IServerStreamWriter<CopyChunk> chunks, CancellationToken cancellation) =>
-        new(ChunkBytes, bytes => chunks.WriteAsync(
+        new(Bursts.PieceBytes, bytes => chunks.WriteAsync(
             new CopyChunk { Data = ByteString.CopyFrom(bytes.Span) }, cancellation));
 
     /// <summary>Presents the remaining chunks as one stream.</summary>

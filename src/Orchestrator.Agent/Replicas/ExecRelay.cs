@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -89,7 +90,7 @@ internal sealed class ExecRelay(ExecSession session, Func<ExecOutput, Task> writ
 
     private async Task PassAsync(Stream from, Func<ByteString, ExecOutput> wrap)
     {
-        var buffer = new byte[16 * 1024];
+        var buffer = new byte[Bursts.PieceBytes];
         int read;
         while ((read = await from.ReadAsync(buffer, stopping)) > 0)
             await WriteAsync(wrap(ByteString.CopyFrom(buffer, 0, read)));

@@ -11,6 +11,7 @@ using Orchestrator.Engine.Logs;
 using Orchestrator.Execution;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 using Orchestrator.Upgrading;
 
 namespace Orchestrator.Agent.Session;
@@ -42,7 +43,7 @@ internal sealed class StreamServer(
             using var call = client.Attach(cancellationToken: stopping);
             await call.RequestStream.WriteAsync(new StreamChunk { Open = open.StreamId }, stopping);
             if (open.Logs is not null)
-                await ServeLogsAsync(call, open.ReplicaId, open.Logs);
+                await ServeLogsAsync(call, open);
             else if (open.Exec is { Attach: true })
                 await ServeRunAsync(call, open.ReplicaId, open.Exec);
             else if (open.Exec is not null)
@@ -66,15 +67,22 @@ internal sealed class StreamServer(
         }
     }
 
-    private async Task ServeLogsAsync(AsyncDuplexStreamingCall<StreamChunk, StreamChunk> call, string replicaId, LogsRequest request)
+    private async Task ServeLogsAsync(AsyncDuplexStreamingCall<StreamChunk, StreamChunk> call, OpenStream open)
     {
+        var (replicaId, request) = (open.ReplicaId, open.Logs);
         using var closed = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var reading = ReadAsync(call.ResponseStream, _ => Task.CompletedTask, closed.Cancel);
         var name = replicas.NameOf(replicaId);
-        var query = new LogQuery(request.Tail, request.SinceMs * 1_000_000, request.Follow);
+        var query = new LogQuery(request.Tail, request.SinceMs * 1_000_000, request.Follow)
+        {
+            UntilNs = request.UntilMs > 0 ? (request.UntilMs + 1) * 1_000_000 : 0,
+        };
         if (await FindContainerAsync(replicaId, request.Follow, closed.Token) is not null)
-            await foreach (var line in Machine.Logs.ReadReplicaAsync(replicaId, name, query, closed.Token))
-                await call.RequestStream.WriteAsync(new StreamChunk { Log = line }, closed.Token);
+        {
+            var lines = Machine.Logs.ReadReplicaAsync(replicaId, name, query, closed.Token);
+            await foreach (var message in LogBatches.Pack(lines, open.LogBatches, closed.Token))
+                await call.RequestStream.WriteAsync(new StreamChunk { Log = message }, closed.Token);
+        }
         await EndAsync(call, reading);
     }
 

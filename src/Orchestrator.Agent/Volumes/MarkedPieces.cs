@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Engine.Archives;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 
@@ -8,13 +9,14 @@ namespace Orchestrator.Agent.Volumes;
 /// <summary>Sends a tar in pieces, each with the marks that lie within it. Disposing sends the last piece.</summary>
 internal sealed class MarkedPieces : IAsyncDisposable
 {
-    private const int PieceBytes = 256 << 10, MaxMarks = 4096;
+    private const int MaxMarks = 4096;
 
     private readonly List<TarMark> _marks = [];
     private readonly Func<VolumeData, Task> _send;
     private readonly ChunkWriter _tar;
 
-    public MarkedPieces(Func<VolumeData, Task> send) => (_send, _tar) = (send, new ChunkWriter(PieceBytes, SendAsync));
+    public MarkedPieces(Func<VolumeData, Task> send) =>
+        (_send, _tar) = (send, new ChunkWriter(Bursts.PieceBytes, SendAsync));
 
     public MarkedOutput Output => new MarkedOutput(_tar, Mark);
 

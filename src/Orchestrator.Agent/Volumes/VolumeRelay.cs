@@ -8,6 +8,7 @@ using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Snapshots;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
@@ -18,7 +19,7 @@ namespace Orchestrator.Agent.Volumes;
 /// <summary>Handles one request of the leader for a volume of this machine.</summary>
 internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<StreamChunk> input, Func<VolumeData, Task> send, CancellationToken stopping)
 {
-    private const int PieceBytes = 256 * 1024, PathsMax = 500;
+    private const int PathsMax = 500;
 
     /// <returns>Completes when the last answer has been sent. The last answer has a checksum or an error.</returns>
     public async Task RunAsync(VolumeCall call)
@@ -369,7 +370,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         }
     }
 
-    private ChunkWriter Pieces() => new(PieceBytes, piece => send(new VolumeData { Tar = ByteString.CopyFrom(piece.Span) }));
+    private ChunkWriter Pieces() =>
+        new(Bursts.PieceBytes, piece => send(new VolumeData { Tar = ByteString.CopyFrom(piece.Span) }));
 
     private async Task<VolumeData> SizeAsync(string name)
     {

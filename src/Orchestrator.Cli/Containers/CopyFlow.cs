@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.LocalFiles;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
@@ -14,8 +15,6 @@ namespace Orchestrator.Cli.Containers;
 /// directory. Otherwise they get the target's name.</summary>
 internal sealed class CopyFlow(Session session, bool archive, bool followLink, bool withReplicas)
 {
-    private const int ChunkBytes = 256 * 1024;
-
     public IProjectView? Project { get; init; }
 
     public async Task<int> RunAsync(string source, string target, CancellationToken cancellation)
@@ -178,7 +177,7 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
 
     private static async Task SendAsync(IClientStreamWriter<CopyChunk> stream, Stream from, CancellationToken cancellation)
     {
-        var buffer = new byte[ChunkBytes];
+        var buffer = new byte[Bursts.PieceBytes];
         int read;
         while ((read = await from.ReadAsync(buffer, cancellation)) > 0)
             await stream.WriteAsync(new CopyChunk { Data = ByteString.CopyFrom(buffer, 0, read) }, cancellation);

@@ -69,8 +69,8 @@ internal static class LocalStreams
     {
         var lines = new LogLines(session, timestamps, prefix: false) { AsJson = session.Json };
         using var call = session.Containers.Logs(request, cancellationToken: cancellation);
-        await foreach (var line in call.ResponseStream.ReadAllAsync(cancellation))
-            await lines.WriteAsync(line, cancellation);
+        await foreach (var message in call.ResponseStream.ReadAllAsync(cancellation))
+            await lines.WriteAsync(LogBatch.Split(message), cancellation);
         return ExitCode.Done;
     }
 }

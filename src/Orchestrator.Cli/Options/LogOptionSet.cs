@@ -35,6 +35,7 @@ internal sealed class LogOptionSet
         Tail = parse.GetValue(Tail),
         SinceNs = parse.GetValue(Since) * 1_000_000,
         UntilNs = parse.GetValue(Until) * 1_000_000,
+        Batches = true,
     };
 
     /// <summary>Creates an option for a time. The user writes a time, a number of Unix seconds, or a duration such as

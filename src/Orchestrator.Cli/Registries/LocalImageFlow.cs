@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Terminal;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 
@@ -10,8 +11,6 @@ namespace Orchestrator.Cli.Registries;
 /// <summary>Makes sure that this machine has an image, and shows the progress of a pull.</summary>
 internal static class LocalImageFlow
 {
-    private const int ChunkBytes = 256 * 1024;
-
     /// <summary>Returns the image, and pulls it first if the policy ("missing", "always" or "never") demands
     /// that.</summary>
     public static async Task<LocalImage> EnsureAsync(Session session, string image, string policy, bool quiet, CancellationToken cancellation) => policy switch
@@ -30,7 +29,7 @@ internal static class LocalImageFlow
         Session session, Stream archive, CancellationToken cancellation, string? platform = null)
     {
         using var call = session.Images.Load(cancellationToken: cancellation);
-        var buffer = new byte[ChunkBytes];
+        var buffer = new byte[Bursts.PieceBytes];
         int read;
         while ((read = await archive.ReadAsync(buffer, cancellation)) > 0)
         {

@@ -43,8 +43,7 @@ internal sealed class LogSearchOptions(LogOptionSet common)
                     "a search cannot follow; use orc logs -f NAME | grep TEXT", ExitCode.Usage);
         var found = tail == 0 ? new() : await new Histories.HistoriesClient(session.Servers)
             .SearchLogsAsync(request, cancellationToken: cancellation);
-        foreach (var line in found.Lines)
-            await lines.WriteAsync(line, cancellation);
+        await lines.WriteAsync(found.Lines, cancellation);
         if (found.HasOlder && found.Lines.Count != tail)
             session.Warn([$"these are the newest {found.Lines.Count} lines; --until shows older ones"]);
         if (found.Lines.Count == 0 && tail != 0 && (source.Length > 0 || parse.GetValue(_stacks) is [_, ..]))

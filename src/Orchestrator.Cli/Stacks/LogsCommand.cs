@@ -127,12 +127,12 @@ internal static class LogsCommand
     private static async Task<bool> ReadAsync(Session session, LogsRequest request, LogLines lines, CancellationToken cancellation)
     {
         var beganMs = session.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        using var call = session.Api.Logs(request, cancellationToken: cancellation);
+        using var call = session.Api.Logs(lines.Complete(request), cancellationToken: cancellation);
         var headers = call.ResponseHeadersAsync;
         try
         {
-            await foreach (var line in call.ResponseStream.ReadAllAsync(cancellation))
-                await lines.WriteAsync(line, cancellation);
+            await foreach (var message in call.ResponseStream.ReadAllAsync(cancellation))
+                await lines.WriteAsync(LogBatch.Split(message), cancellation);
             return false;
         }
         catch (RpcException e) when (request.Follow && ServerChannel.IsServersFault(e)

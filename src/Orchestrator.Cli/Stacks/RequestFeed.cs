@@ -13,7 +13,7 @@ internal sealed class RequestFeed(Session session, LogLines lines)
     // Each search overlaps the last one, because the clocks of the nodes differ.
     private const long OverlapMs = 5000, NanosecondsPerMs = 1_000_000;
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollPause = TimeSpan.FromSeconds(1);
 
     private Dictionary<LogLine, int> _shown = [];
 
@@ -34,7 +34,7 @@ internal sealed class RequestFeed(Session session, LogLines lines)
         await ShowAsync(request, await SearchAsync(request, stop), tail < 0 ? int.MaxValue : tail, stop);
         while (request.UntilMs == 0 || session.Time.GetUtcNow().ToUnixTimeMilliseconds() < request.UntilMs + OverlapMs)
         {
-            await Task.Delay(s_pause, stop);
+            await Task.Delay(PollPause, stop);
             try
             {
                 var found = await SearchAsync(request, stop);
@@ -58,9 +58,9 @@ internal sealed class RequestFeed(Session session, LogLines lines)
     private async Task ShowAsync(SearchLogsRequest request, FoundLines found, int tail, CancellationToken stop)
     {
         var counts = new Dictionary<LogLine, int>();
-        bool IsNew(LogLine line) => (counts[line] = counts.GetValueOrDefault(line) + 1) > _shown.GetValueOrDefault(line);
-        foreach (var line in found.Lines.Where(IsNew).ToList().TakeLast(tail))
-            await lines.WriteAsync(line, stop);
+        bool IsNew(LogLine line) =>
+            (counts[line] = counts.GetValueOrDefault(line) + 1) > _shown.GetValueOrDefault(line);
+        await lines.WriteAsync(found.Lines.Where(IsNew).ToList().TakeLast(tail), stop);
         foreach (var reason in found.Missed)
             session.WarnOnce($"requests may be missing: {reason}");
         if (found.Lines is [.., var newest])

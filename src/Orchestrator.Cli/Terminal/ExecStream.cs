@@ -128,7 +128,7 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
 
     private async Task ReadInputAsync(CancellationToken ended)
     {
-        var buffer = new byte[16 * 1024];
+        var buffer = new byte[Bursts.PieceBytes];
         try
         {
             while (await session.Streams.In.ReadAsync(buffer, ended) is > 0 and var read)

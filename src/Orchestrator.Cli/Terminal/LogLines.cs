@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -16,6 +17,8 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
 
     private readonly Dictionary<string, WrittenLines> _written = [];
     private Channel<bool> _turn = Channel.CreateBounded<bool>(1);
+    private readonly ArrayBufferWriter<byte> _waiting = new ArrayBufferWriter<byte>();
+    private Stream _target = Stream.Null;
     private int _width;
     private bool _silent;
 
@@ -67,12 +70,24 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
         UntilMs = UntilMs, AsJson = AsJson, JoinsStreams = JoinsStreams, _width = _width, _turn = _turn,
     };
 
-    public async Task WriteAsync(LogLine line, CancellationToken cancellation)
+    /// <summary>Returns the request with the settings for a reader of this kind.</summary>
+    public LogsRequest Complete(LogsRequest request) => new LogsRequest(request) { Batches = true, UntilMs = UntilMs };
+
+    public async Task WriteAsync(IEnumerable<LogLine> lines, CancellationToken cancellation)
     {
         await _turn.Writer.WriteAsync(true, cancellation);
         try
         {
-            await WriteAloneAsync(line, cancellation);
+            foreach (var line in lines.Where(IsShown))
+            {
+                var isError = line.Stderr && !AsJson && !JoinsStreams;
+                var target = isError ? session.Streams.RawError : session.Streams.RawOut;
+                if (target != _target || line.FollowsGap || line.Error.Length > 0)
+                    await FlushAsync(cancellation);
+                _target = target;
+                Add(line);
+            }
+            await FlushAsync(cancellation);
         }
         finally
         {
@@ -80,7 +95,16 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
         }
     }
 
-    private async Task WriteAloneAsync(LogLine line, CancellationToken cancellation)
+    private bool IsShown(LogLine line)
+    {
+        if (line.Error.Length > 0)
+            return true;
+        if (!_written.TryGetValue(line.ReplicaId, out var written))
+            _written[line.ReplicaId] = written = new WrittenLines();
+        return written.IsNew(line.TimeNs) && (UntilMs == 0 || line.TimeNs / NanosecondsOfMillisecond <= UntilMs);
+    }
+
+    private void Add(LogLine line)
     {
         if (line.Error.Length > 0)
         {
@@ -88,24 +112,34 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
             session.Error.WriteLine($"orc: {line.ReplicaName}: {Text.OneLine(line.Error)}");
             return;
         }
-        if (!_written.TryGetValue(line.ReplicaId, out var written))
-            _written[line.ReplicaId] = written = new WrittenLines();
-        if (!written.IsNew(line.TimeNs) || (UntilMs > 0 && line.TimeNs / NanosecondsOfMillisecond > UntilMs))
-            return;
         _silent = false;
         HasGap |= line.FollowsGap;
         if (line.FollowsGap)
             session.Error.WriteLine($"orc: {line.ReplicaName}: lines may be missing here, because the log was rotated");
-        var target = line.Stderr && !AsJson && !JoinsStreams ? session.Streams.RawError : session.Streams.RawOut;
-        await target.WriteAsync(AsJson ? Json(line) : Bytes(line), cancellation);
-        await target.FlushAsync(cancellation);
+        if (AsJson)
+            _waiting.Write(Json(line));
+        else
+            AddText(line);
     }
 
-    private byte[] Bytes(LogLine line)
+    private void AddText(LogLine line)
     {
         _width = Math.Max(_width, line.ReplicaName.Length);
         var head = (prefix ? $"{line.ReplicaName.PadRight(_width)} | " : "") + (timestamps ? Time(line) + " " : "");
-        return [.. Encoding.UTF8.GetBytes(head), .. line.Text.Span, (byte)'\n'];
+        Encoding.UTF8.GetBytes(head, _waiting);
+        _waiting.Write(line.Text.Span);
+        _waiting.Write("\n"u8);
+    }
+
+    private async Task FlushAsync(CancellationToken cancellation)
+    {
+        if (_waiting.WrittenCount == 0)
+            return;
+        var bytes = _waiting.WrittenMemory;
+        // A write that is cancelled must not be repeated with the next lines.
+        _waiting.ResetWrittenCount();
+        await _target.WriteAsync(bytes, cancellation);
+        await _target.FlushAsync(cancellation);
     }
 
     private static byte[] Json(LogLine line)

@@ -12,12 +12,14 @@ internal static class MergedLogs
         Session session, IReadOnlyList<LogsRequest> requests, LogLines lines, CancellationToken cancellation)
     {
         lines.Align(requests.Select(request => request.Service));
-        var calls = requests.Select(request => session.Api.Logs(request, cancellationToken: cancellation)).ToList();
+        var calls = requests
+            .Select(request => session.Api.Logs(lines.Complete(request), cancellationToken: cancellation)).ToList();
         try
         {
-            var logs = calls.ConvertAll(call => call.ResponseStream.ReadAllAsync(cancellation));
-            await foreach (var line in LogOrder.MergeAsync(logs, cancellation))
-                await lines.WriteAsync(line, cancellation);
+            var logs = calls.ConvertAll(call => call.ResponseStream.ReadAllAsync(cancellation)
+                .SelectMany(LogBatch.Split));
+            await foreach (var burst in LogBatches.Gather(LogOrder.MergeAsync(logs, cancellation), cancellation))
+                await lines.WriteAsync(burst, cancellation);
             return lines.AnySourceFailed ? ExitCode.Failed : ExitCode.Done;
         }
         finally

@@ -15,7 +15,7 @@ namespace Orchestrator.Cli.Volumes;
 /// <summary>Implements the commands that move, save and restore volumes of the cluster.</summary>
 internal static class VolumeTransferCommands
 {
-    private const int PieceBytes = 256 * 1024, HeadBytes = 16;
+    private const int HeadBytes = 16;
 
     public static Command Move(Shell shell)
     {
@@ -174,7 +174,7 @@ internal static class VolumeTransferCommands
         try
         {
             await stream.WriteAsync(new RestoreVolumeRequest { Data = new VolumeData { SizeBytes = size } }, cancellation);
-            var buffer = new byte[PieceBytes];
+            var buffer = new byte[Bursts.PieceBytes];
             while (!shown.IsCompleted && await tar.ReadAsync(buffer, cancellation) is var read and > 0)
                 await stream.WriteAsync(new RestoreVolumeRequest { Data = new VolumeData { Tar = ByteString.CopyFrom(buffer, 0, read) } }, cancellation);
             await stream.WriteAsync(new RestoreVolumeRequest { Data = new VolumeData { End = true } }, cancellation);

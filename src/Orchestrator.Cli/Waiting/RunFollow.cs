@@ -152,9 +152,10 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
         {
             try
             {
-                using var call = session.Api.Logs(new LogsRequest { Service = replica, Follow = true, Tail = -1, SinceMs = lines.LatestMs }, cancellationToken: left);
-                await foreach (var line in call.ResponseStream.ReadAllAsync(left))
-                    await WriteAsync(lines, line, left);
+                var request = new LogsRequest { Service = replica, Follow = true, Tail = -1, SinceMs = lines.LatestMs };
+                using var call = session.Api.Logs(lines.Complete(request), cancellationToken: left);
+                await foreach (var message in call.ResponseStream.ReadAllAsync(left))
+                    await WriteAsync(lines, message, left);
                 return;
             }
             catch (RpcException e) when (ServerChannel.IsServersFault(e) && !left.IsCancellationRequested)
@@ -172,12 +173,12 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
         }
     }
 
-    private async Task WriteAsync(LogLines lines, LogLine line, CancellationToken left)
+    private async Task WriteAsync(LogLines lines, LogLine message, CancellationToken left)
     {
         await _writing.WaitAsync(left);
         try
         {
-            await lines.WriteAsync(line, left);
+            await lines.WriteAsync(LogBatch.Split(message), left);
             _hasGap |= lines.HasGap;
         }
         finally

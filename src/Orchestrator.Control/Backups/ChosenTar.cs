@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
 
@@ -9,8 +10,6 @@ namespace Orchestrator.Control.Backups;
 /// <summary>The tar that a <see cref="TarChoice"/> makes of a backup.</summary>
 internal sealed class ChosenTar : IOpenedTar
 {
-    private const int PieceBytes = 256 << 10;
-
     private static readonly TimeSpan SignPeriod = TimeSpan.FromSeconds(1);
 
     private readonly MemoryStream _written = new MemoryStream();
@@ -67,7 +66,7 @@ internal sealed class ChosenTar : IOpenedTar
     {
         try
         {
-            for (var clock = Stopwatch.StartNew(); _written.Length < PieceBytes && clock.Elapsed < SignPeriod;)
+            for (var clock = Stopwatch.StartNew(); _written.Length < Bursts.PieceBytes && clock.Elapsed < SignPeriod;)
                 if (!steps.MoveNext())
                     return false;
             return true;

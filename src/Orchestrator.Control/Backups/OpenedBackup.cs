@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
@@ -9,8 +10,6 @@ namespace Orchestrator.Control.Backups;
 /// <param name="owned">They are disposed with this object.</param>
 internal sealed class OpenedBackup(string name, Stream content, params IDisposable[] owned) : IOpenedTar
 {
-    private const int PieceBytes = 256 << 10;
-
     /// <summary>The names of the backups that show other volumes at the same moment.</summary>
     public IReadOnlyList<string> Together { get; init; } = [];
 
@@ -35,7 +34,7 @@ internal sealed class OpenedBackup(string name, Stream content, params IDisposab
 
     public async IAsyncEnumerable<VolumeData> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var buffer = new byte[PieceBytes];
+        var buffer = new byte[Bursts.PieceBytes];
         Task<int> Read(CancellationToken _) =>
             Task.FromResult(content.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
         while (await PlaceCalls.RunAsync(name, Read, cancellation) is var read and > 0)

@@ -140,9 +140,9 @@ internal sealed class RehearsalRun(LeaderWork work, Rehearsal rehearsal)
     private async Task<List<string>> ReadLogAsync(Replica replica, CancellationToken stop)
     {
         var lines = new List<string>();
-        ValueTask AddAsync(LogLine line, CancellationToken _)
+        ValueTask AddAsync(List<LogLine> read, CancellationToken _)
         {
-            if (line.Error.Length == 0 && lines.Count < ShownLines)
+            foreach (var line in read.Where(line => line.Error.Length == 0).Take(ShownLines - lines.Count))
                 lines.Add($"{line.ReplicaName} | {ShortText.Line(line.Text.ToStringUtf8(), MaxLineLength)}");
             return ValueTask.CompletedTask;
         }

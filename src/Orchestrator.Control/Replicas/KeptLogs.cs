@@ -24,7 +24,7 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
     // A removed service of the same name may have belonged to somebody else.
     private KeptLogsRequest Request => field ??= new KeptLogsRequest
     {
-        Stack = service.Stack, Service = service.Name, Tail = asked.Tail,
+        Stack = service.Stack, Service = service.Name, Tail = asked.Tail, UntilMs = asked.UntilMs, Batches = true,
         SinceMs = Math.Max(asked.SinceMs, service.CreatedMs),
         KnownReplicas =
         {
@@ -35,16 +35,16 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
     };
 
     /// <summary>A node that does not answer is left out, because it most likely has nothing of this service.</summary>
-    public async Task ReadAsync(Node node, Func<LogLine, CancellationToken, ValueTask> write, CancellationToken stop)
+    public async Task ReadAsync(Node node, LinesWriter write, CancellationToken stop)
     {
         using var limit = new TimeLimit(AnswerTimeout, stop);
         var hasAnswered = false;
-        async Task TakeAsync(LogLine line, CancellationToken ended)
+        async Task TakeAsync(LogLine message, CancellationToken ended)
         {
             if (!hasAnswered)
                 limit.Restart(Timeout.InfiniteTimeSpan);
-            else if (_senders.GetOrAdd(line.ReplicaId, node.Id) == node.Id)
-                await write(line, ended);
+            else
+                await write(LogBatch.Split(message).FindAll(line => IsSender(node, line)), ended);
             hasAnswered = true;
         }
         try
@@ -56,7 +56,9 @@ internal sealed class KeptLogs(NodeRelay relay, ClusterState state, Service serv
         {
             var error = $"node {node.Hostname} has not sent all logs of earlier replicas";
             if (hasAnswered && !limit.IsExpired)
-                await write(new LogLine { ReplicaName = service.Name, Error = error }, stop);
+                await write([new LogLine { ReplicaName = service.Name, Error = error }], stop);
         }
     }
+
+    private bool IsSender(Node node, LogLine line) => _senders.GetOrAdd(line.ReplicaId, node.Id) == node.Id;
 }

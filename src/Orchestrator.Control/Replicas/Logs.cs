@@ -17,7 +17,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
     // A longer tail is not cut to its length, because the leader would have to hold it.
     private const int MaxHeldLines = 10_000;
 
-    private delegate Task Reading(Func<LogLine, CancellationToken, ValueTask> write, CancellationToken stop);
+    private delegate Task Reading(LinesWriter write, CancellationToken stop);
 
     public async Task StreamAsync(
         LogsRequest request, IServerStreamWriter<LogLine> responses, ServerCallContext context)
@@ -28,6 +28,8 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         var (replicas, service) = (Replicas(state, request.Service), Lookup.TryService(state, request.Service));
         // A short name could mean a service of another stack when new replicas are looked up.
         request.Service = service?.Id ?? replicas[0].Id;
+        // The tail counts from the end of the log, and the client leaves the later lines out.
+        request.UntilMs = request is { Follow: false, Tail: < 0 } ? request.UntilMs : 0;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         var (present, kept) = (ReadingsOf(work, request, replicas), ReadingsOfRemoved(state, service, request));
         if (request.Follow)
@@ -37,8 +39,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
             var past = request.Follow ? Merge(request is { Tail: < 0, Resumes: null } ? kept : [], stop.Token)
                 : request.Tail is < 0 or > MaxHeldLines ? Merge([.. kept, .. present], stop.Token)
                 : (await ReadLastAsync(present, kept, request.Tail, stop.Token)).ToAsyncEnumerable();
-            await foreach (var line in past)
-                await responses.WriteAsync(line, stop.Token);
+            await SendAsync(past, request, responses, stop.Token);
             if (request.Follow)
                 await FollowAsync(work, request, replicas, responses, stop.Token);
         }
@@ -46,6 +47,13 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         {
             await stop.CancelAsync();
         }
+    }
+
+    private static async Task SendAsync(
+        IAsyncEnumerable<LogLine> lines, LogsRequest request, IServerStreamWriter<LogLine> to, CancellationToken stop)
+    {
+        await foreach (var message in LogBatches.Pack(lines, request.Batches, stop))
+            await to.WriteAsync(message, stop);
     }
 
     private static List<Reading> ReadingsOf(LeaderWork work, LogsRequest request, List<Replica> replicas) =>
@@ -89,28 +97,28 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
 
     private static IAsyncEnumerable<LogLine> Begin(Reading read, CancellationToken stop)
     {
-        var lines = Channel.CreateBounded<LogLine>(256);
+        var lines = Channel.CreateBounded<List<LogLine>>(4);
         var reading = read(lines.Writer.WriteAsync, stop);
         reading.Detach();
         _ = reading.ContinueWith(
             _ => lines.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-        return lines.Reader.ReadAllAsync(stop);
+        return lines.Reader.ReadAllAsync(stop).SelectMany(batch => batch);
     }
 
     private async Task FollowAsync(
         LeaderWork work, LogsRequest request, IEnumerable<Replica> replicas, IServerStreamWriter<LogLine> responses, CancellationToken cancellation)
     {
-        var lines = Channel.CreateBounded<LogLine>(1024);
+        var lines = Channel.CreateBounded<List<LogLine>>(128);
         var joining = JoinNewAsync(work, request, replicas, lines.Writer, cancellation);
         await foreach (var batch in LogMerge.WindowsAsync(lines.Reader, cancellation))
-            foreach (var line in batch)
-                await responses.WriteAsync(line, cancellation);
+            await SendAsync(batch.ToAsyncEnumerable(), request, responses, cancellation);
         await joining;
     }
 
     // Follows the given replicas, and also those that start later, for example during an update.
     private async Task JoinNewAsync(
-        LeaderWork work, LogsRequest request, IEnumerable<Replica> first, ChannelWriter<LogLine> lines, CancellationToken cancellation)
+        LeaderWork work, LogsRequest request, IEnumerable<Replica> first, ChannelWriter<List<LogLine>> lines,
+        CancellationToken cancellation)
     {
         var followed = new HashSet<string>(StringComparer.Ordinal);
         var pumps = new List<Task>();

@@ -7,8 +7,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Control.Replicas;
 
 /// <summary>Reads the log of one replica from its agent. After an interruption it goes on at the same line.</summary>
-internal sealed class ReplicaLog(
-    LeaderWork work, Replica replica, LogsRequest request, Func<LogLine, CancellationToken, ValueTask> write)
+internal sealed class ReplicaLog(LeaderWork work, Replica replica, LogsRequest request, LinesWriter write)
 {
     private const long NanosecondsOfMillisecond = 1_000_000;
 
@@ -16,6 +15,7 @@ internal sealed class ReplicaLog(
 
     private readonly LogsRequest _from = StartOf(request, replica);
     private readonly WrittenLines _written = new();
+    private readonly string _name = $"{replica.Service}.{replica.Slot}";
     private bool _hasBegun, _hasToldLoss;
 
     private Replica? Present => work.Store.State.Replicas.GetValueOrDefault(replica.Id);
@@ -28,11 +28,11 @@ internal sealed class ReplicaLog(
         {
             if (!MayGoOn())
             {
-                await write(Named(new LogLine { Error = failure }), cancellation);
+                await WriteErrorAsync(failure, cancellation);
                 return;
             }
             if (IsDown && !_hasToldLoss)
-                await write(Named(new LogLine { Error = $"{failure}; the log goes on when it is back" }), cancellation);
+                await WriteErrorAsync($"{failure}; the log goes on when it is back", cancellation);
             _hasToldLoss = IsDown;
             _written.Again();
             await Task.Delay(s_pause, cancellation);
@@ -57,7 +57,7 @@ internal sealed class ReplicaLog(
         try
         {
             var openedMs = work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
-            var open = new OpenStream { ReplicaId = replica.Id, Logs = _from.Clone() };
+            var open = new OpenStream { ReplicaId = replica.Id, Logs = _from.Clone(), LogBatches = true };
             using var stream = await work.Streams.OpenAsync(replica.NodeId, open, cancellation);
             _hasBegun = true;
             // With --tail 0, another attempt would leave out the lines that were written in between.
@@ -98,18 +98,22 @@ internal sealed class ReplicaLog(
     {
         await foreach (var chunk in stream.ReadAsync(reading))
         {
-            if (chunk.Log is not { } line || !_written.IsNew(line.TimeNs))
+            var lines = chunk.Log is null ? [] : LogBatch.Split(chunk.Log).FindAll(l => _written.IsNew(l.TimeNs));
+            if (lines.Count == 0)
                 continue;
-            (_from.SinceMs, _from.Tail) = (line.TimeNs / NanosecondsOfMillisecond, -1);
-            await write(Named(line), writing);
+            (_from.SinceMs, _from.Tail) = (lines[^1].TimeNs / NanosecondsOfMillisecond, -1);
+            await write(lines.ConvertAll(Named), writing);
         }
     }
+
+    private ValueTask WriteErrorAsync(string error, CancellationToken cancellation) =>
+        write([Named(new LogLine { Error = error })], cancellation);
 
     private NodeLostException Lost() => new(work.Sessions.HostnameOf(replica.NodeId));
 
     private LogLine Named(LogLine line)
     {
-        (line.ReplicaId, line.ReplicaName) = (replica.Id, $"{replica.Service}.{replica.Slot}");
+        (line.ReplicaId, line.ReplicaName) = (replica.Id, _name);
         return line;
     }
 }

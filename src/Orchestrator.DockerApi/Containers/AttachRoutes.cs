@@ -46,7 +46,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
         if (replays)
             await foreach (var line in machine.Logs.ReadRunAsync(container.Id, new(), call.Left))
                 if (call.Query.IsOn(line.Stderr ? "stderr" : "stdout"))
-                    await frames.WriteLineAsync(line.Stderr, "", line.Text.Span);
+                    await frames.WriteLineAsync(line.Stderr, "", line.Text);
         return frames;
     }
 
@@ -63,7 +63,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
         var (output, errors) = (call.Query.IsOn("stdout"), call.Query.IsOn("stderr"));
         while (await session.ReadAsync(call.Left) is { } piece)
             if (piece.Stream == AttachedStream.Gap)
-                await frames.WriteLineAsync(true, ContainerAttachments.DescribeGap(piece), []);
+                await frames.WriteLineAsync(true, ContainerAttachments.DescribeGap(piece), default);
             else if (piece.Stream == AttachedStream.Errors ? errors : output)
                 await frames.WriteAsync(piece.Stream == AttachedStream.Errors, piece.Bytes);
     }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Images;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -14,6 +15,8 @@ namespace Orchestrator.DockerApi.Containers;
 /// <summary>Creates containers and shows them.</summary>
 internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider clock)
 {
+    private const int LineHeadBytes = 48;
+
     public IEnumerable<ApiRoute> All =>
     [
         new ApiRoute("POST /containers/create", CreateAsync).Rewording((refusal, _) => RewordCreation(refusal)),
@@ -125,8 +128,9 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
         var container = machine.Find(call);
         using var log = new LogAnswer(call, container.Spec.Container.Tty);
         await log.BeginAsync();
-        await foreach (var line in machine.Logs.ReadRunAsync(container.Id, log.Query, call.Left))
-            await log.WriteAsync(line);
+        var lines = machine.Logs.ReadRunAsync(container.Id, log.Query, call.Left);
+        await foreach (var burst in Bursts.GatherAsync(lines, line => line.Text.Length + LineHeadBytes, call.Left))
+            await log.WriteAsync(burst.Select(line => (line, "")));
     }
 
     private Task TopAsync(DockerCall call)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine.Logs;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
@@ -77,21 +78,23 @@ internal sealed class TaskRoutes(SwarmAccess swarm, MachineNetworks networks)
         if (!log.HasStream)
             throw DockerException.Failed(LogAnswer.NoStream);
         var request = new LogsRequest { Service = id, Follow = log.Query.Follow, Tail = log.Query.Tail };
-        request.SinceMs = log.Query.SinceNs / 1_000_000;
+        (request.SinceMs, request.Batches) = (log.Query.SinceNs / 1_000_000, true);
         using var lines = cluster.Api.Logs(request, cancellationToken: call.Left);
         var details = new Dictionary<string, string>();
-        await foreach (var line in lines.ResponseStream.ReadAllAsync(call.Left))
+        await foreach (var batch in lines.ResponseStream.ReadAllAsync(call.Left).Select(LogBatch.Split))
         {
             // The headers wait for the first line, so that a refusal can still be shown.
             if (!call.Response.HasStarted)
                 await log.BeginAsync();
-            if (!details.ContainsKey(line.ReplicaId))
-                details[line.ReplicaId] =
-                    DetailsOf((await ReadAsync(cluster)).FirstOrDefault(r => r.Id == line.ReplicaId) ?? new());
-            var text = line.Error.Length > 0 ? Encoding.UTF8.GetBytes($"orc: {line.Error}") : line.Text.Memory;
-            await log.WriteAsync(new(line.TimeNs, line.Stderr || line.Error.Length > 0, text), details[line.ReplicaId]);
+            foreach (var each in batch.Select(line => line.ReplicaId).Except(details.Keys).ToList())
+                details[each] = DetailsOf((await ReadAsync(cluster)).FirstOrDefault(r => r.Id == each) ?? new());
+            await log.WriteAsync(batch.Select(line => (EntryOf(line), details[line.ReplicaId])));
         }
     }
+
+    private static LogEntry EntryOf(LogLine line) => line.Error.Length > 0
+        ? new LogEntry(line.TimeNs, Stderr: true, Encoding.UTF8.GetBytes($"orc: {line.Error}"))
+        : new LogEntry(line.TimeNs, line.Stderr, line.Text.Memory);
 
     private static string DetailsOf(Replica replica) =>
         $"com.docker.swarm.node.id={SwarmNames.IdOf("node", replica.NodeId)},{SwarmNames.TaskLabel}={IdOf(replica)},"

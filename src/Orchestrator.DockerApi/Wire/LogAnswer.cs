@@ -24,12 +24,11 @@ internal sealed class LogAnswer(DockerCall call, bool hasTerminal) : IDisposable
     public Task BeginAsync() =>
         HasStream ? call.BeginAsync(call.StreamType(hasTerminal)) : throw DockerException.Invalid(NoStream);
 
-    public Task WriteAsync(LogEntry line, string details = "")
-    {
-        var prefix = (_times ? Json.ExactTime(line.TimeNs) + " " : "") + (_details ? details + " " : "");
-        return (line.Stderr ? _errors : _output) ? _frames.WriteLineAsync(line.Stderr, prefix, line.Text.Span)
-            : Task.CompletedTask;
-    }
+    public Task WriteAsync(IEnumerable<(LogEntry Line, string Details)> lines) => _frames.WriteLinesAsync(
+        from each in lines
+        where each.Line.Stderr ? _errors : _output
+        let prefix = (_times ? Json.ExactTime(each.Line.TimeNs) + " " : "") + (_details ? each.Details + " " : "")
+        select (each.Line.Stderr, prefix, each.Line.Text));
 
     public void Dispose() => _frames.Dispose();
 }

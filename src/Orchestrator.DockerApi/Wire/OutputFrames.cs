@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
@@ -10,23 +11,38 @@ internal sealed class OutputFrames(Stream stream, bool hasTerminal, Cancellation
     private const int HeaderBytes = 8;
     private readonly SemaphoreSlim _writing = new(1, 1);
 
-    public async Task WriteAsync(bool isError, ReadOnlyMemory<byte> bytes)
+    public Task WriteAsync(bool isError, ReadOnlyMemory<byte> bytes) =>
+        SendAsync(hasTerminal ? bytes : Frame(isError, bytes.Span));
+
+    public Task WriteLineAsync(bool isError, string prefix, ReadOnlyMemory<byte> text) =>
+        WriteLinesAsync([(isError, prefix, text)]);
+
+    /// <summary>Gives each line its own header, as Docker does, but writes them all at once.</summary>
+    public Task WriteLinesAsync(IEnumerable<(bool IsError, string Prefix, ReadOnlyMemory<byte> Text)> lines)
+    {
+        var all = new ArrayBufferWriter<byte>();
+        foreach (var (isError, prefix, text) in lines)
+        {
+            byte[] line = [.. Encoding.UTF8.GetBytes(prefix), .. text.Span, (byte)'\n'];
+            all.Write(hasTerminal ? line : Frame(isError, line));
+        }
+        return SendAsync(all.WrittenMemory);
+    }
+
+    public void Dispose() => _writing.Dispose();
+
+    private async Task SendAsync(ReadOnlyMemory<byte> bytes)
     {
         await _writing.WaitAsync(left);
         try
         {
-            await stream.WriteAsync(hasTerminal ? bytes : Frame(isError, bytes.Span), left);
+            await stream.WriteAsync(bytes, left);
         }
         finally
         {
             _writing.Release();
         }
     }
-
-    public Task WriteLineAsync(bool isError, string prefix, ReadOnlySpan<byte> text) =>
-        WriteAsync(isError, (byte[])[.. Encoding.UTF8.GetBytes(prefix), .. text, (byte)'\n']);
-
-    public void Dispose() => _writing.Dispose();
 
     private static byte[] Frame(bool isError, ReadOnlySpan<byte> bytes)
     {

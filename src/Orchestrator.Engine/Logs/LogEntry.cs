@@ -1,6 +1,4 @@
 using System.Buffers.Text;
-using System.Globalization;
-using System.Text;
 
 namespace Orchestrator.Engine.Logs;
 
@@ -68,9 +66,12 @@ internal readonly ref struct CriLine
 
     private static bool TryParseSeconds(ReadOnlySpan<byte> text, out DateTime time)
     {
-        Span<char> chars = stackalloc char[text.Length];
-        Encoding.ASCII.GetChars(text, chars);
-        return DateTime.TryParseExact(chars, "yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
+        // The parser for the round-trip format is many times faster than that for patterns, but needs seven digits.
+        var fraction = ".0000000"u8;
+        Span<byte> whole = stackalloc byte[text.Length + fraction.Length];
+        text.CopyTo(whole);
+        fraction.CopyTo(whole[text.Length..]);
+        return Utf8Parser.TryParse(whole, out time, out _, 'O');
     }
 
     private static (long Nanoseconds, int Length) Fraction(ReadOnlySpan<byte> text)

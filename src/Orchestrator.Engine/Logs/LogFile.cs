@@ -10,7 +10,7 @@ internal sealed class LogFile : IDisposable
 {
     private readonly Stream _file;
     private long _position, _length = long.MaxValue;
-    private byte[] _buffer = new byte[16 * 1024];
+    private byte[] _buffer = new byte[32 * 1024];
     private int _start;
     private int _end;
 
@@ -70,23 +70,38 @@ internal sealed class LogFile : IDisposable
         }
     }
 
-    /// <summary>Counts the complete lines from the present position, and then moves back to the start of the
-    /// file.</summary>
-    public int CountLines()
+    /// <summary>Moves to a place near the end that has more lines after it than are wanted, or else to the start. The
+    /// first of them may lack its beginning.</summary>
+    /// <returns>The number of complete lines after that place.</returns>
+    public int SeekToLast(int wanted)
     {
-        var count = 0;
-        while (TryReadLine(out var line))
-            if (CriLine.TryParse(line, out var parsed) && !parsed.Partial)
-                count++;
-        _file.Position = _position = 0;
-        _start = _end = 0;
-        return count;
+        var length = Math.Min(_length, _file.Length);
+        for (var window = (long)_buffer.Length; ; window *= 4)
+        {
+            var (place, count) = (Math.Max(0, length - window), 0);
+            MoveTo(place);
+            while (TryReadLine(out var line))
+                if (CriLine.TryParse(line, out var parsed) && !parsed.Partial)
+                    count++;
+            if (place > 0 && count <= wanted)
+                continue;
+            MoveTo(place);
+            return count;
+        }
     }
 
     /// <summary>Hides all that is written from now on.</summary>
     public void Freeze() => _length = _file.Length;
 
     public void Dispose() => _file.Dispose();
+
+    private void MoveTo(long place)
+    {
+        _file.Position = _position = place;
+        _start = _end = 0;
+        if (place > 0)
+            TryReadLine(out _);
+    }
 
     private bool Fill()
     {

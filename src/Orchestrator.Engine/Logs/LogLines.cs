@@ -36,13 +36,12 @@ internal sealed class LogLines(long sinceNs, int longestLine)
         _parts[stream].Write(parsed.Text);
         if (parsed.Partial && _parts[stream].WrittenCount < longestLine)
             return false;
-        entry = Take(stream);
-        if (_skip > 0)
-        {
-            _skip--;
-            return false;
-        }
-        return entry.TimeNs >= sinceNs;
+        var isWanted = _skip == 0 && _times[stream] >= sinceNs;
+        _skip = Math.Max(0, _skip - 1);
+        if (isWanted)
+            entry = Take(stream);
+        _parts[stream].ResetWrittenCount();
+        return isWanted;
     }
 
     private LogEntry Take(int stream)

@@ -12,20 +12,15 @@ internal sealed class LogPosition(string? path, Queue<LogFile> files) : IDisposa
     {
         while (true)
         {
-            // Check whether the file was rotated before its lines are read. A rotated file gets no more lines. So this
-            // loop reads its last lines before the reader moves to the next file.
+            if (TryReadFile(lines, out entry))
+                return true;
+            // A rotated file gets no more lines, but it may have got some just before this check. So the reader looks
+            // once more before it moves to the next file.
             var rotation = path is null ? null : _file?.Rotation(path);
-            while (_file is not null && _file.TryReadLine(out var line))
-                if (lines.Add(line, out entry))
-                {
-                    (entry, _isOvertaken) = (entry with { FollowsGap = _isOvertaken }, false);
-                    return true;
-                }
+            if (TryReadFile(lines, out entry))
+                return true;
             if (!Advance(rotation))
-            {
-                entry = default;
                 return false;
-            }
         }
     }
 
@@ -34,6 +29,18 @@ internal sealed class LogPosition(string? path, Queue<LogFile> files) : IDisposa
         _file?.Dispose();
         foreach (var file in files)
             file.Dispose();
+    }
+
+    private bool TryReadFile(LogLines lines, out LogEntry entry)
+    {
+        while (_file is not null && _file.TryReadLine(out var line))
+            if (lines.Add(line, out entry))
+            {
+                (entry, _isOvertaken) = (entry with { FollowsGap = _isOvertaken }, false);
+                return true;
+            }
+        entry = default;
+        return false;
     }
 
     private bool Advance(int? rotation)

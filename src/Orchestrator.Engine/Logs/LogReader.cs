@@ -91,7 +91,7 @@ public static class LogReader
             if (!query.Follow)
                 file.Freeze();
             newestFirst.Add(file);
-            counted += tail < 0 ? 0 : file.CountLines();
+            counted += tail < 0 ? 0 : file.SeekToLast(tail - counted);
         }
         skip = tail < 0 ? 0 : Math.Max(0, counted - tail);
         newestFirst.Reverse();

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Orchestrator.Engine.Archives;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Snapshots;
 
@@ -27,7 +28,9 @@ internal static class LocalPass
             Exception? failure = null;
             try
             {
-                await source.WriteAsync(pipe.Writer.AsStream(), isLast, stop.Token);
+                // Each write to the pipe wakes the other thread, and a tar of small files has many short ones.
+                await using var buffered = new BufferedStream(pipe.Writer.AsStream(leaveOpen: true), Bursts.PieceBytes);
+                await source.WriteAsync(buffered, isLast, stop.Token);
             }
             catch (Exception e)
             {
@@ -44,7 +47,8 @@ internal static class LocalPass
         {
             try
             {
-                await copy.TakeAsync(pipe.Reader.AsStream(), stop.Token);
+                await using var buffered = new BufferedStream(pipe.Reader.AsStream(leaveOpen: true), Bursts.PieceBytes);
+                await copy.TakeAsync(buffered, stop.Token);
             }
             catch
             {

@@ -72,6 +72,15 @@ public sealed class LogReaderTests : IDisposable
                 Assert.Equal(all, Texts(ReadAsync(new LogQuery()).GetAwaiter().GetResult()));
             }, threads: 1, iter: 50);
 
+    [Theory, InlineData(0), InlineData(1), InlineData(700), InlineData(4999), InlineData(5001)]
+    public async Task The_tail_of_a_long_file_has_only_whole_lines(int tail)
+    {
+        var all = Enumerable.Range(0, 5000).Select(number => $"line{number}").ToList();
+        Write(Log, [.. all.SelectMany(text => (string[])["1 stdout P line", $"1 stdout F {text[4..]}"])]);
+
+        Assert.Equal(all.TakeLast(tail), Texts(await ReadAsync(new LogQuery(tail))));
+    }
+
     [Fact]
     public async Task Since_leaves_out_what_is_older()
     {

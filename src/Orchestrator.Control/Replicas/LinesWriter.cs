@@ -1,0 +1,5 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Replicas;
+
+internal delegate ValueTask LinesWriter(List<LogLine> lines, CancellationToken cancellation);
