@@ -151,6 +151,11 @@ bench: bench-peers
 bench-peers: ## Deploys, updates, failures and idle costs, beside Kubernetes, Nomad and Swarm: SYSTEMS="ours nomad"
 	@bench/peers.sh $(SYSTEMS)
 
+.PHONY: bench-daily
+bench: bench-daily
+bench-daily: ## Logs, copies, an edit and a snapshot, beside kubectl, docker, ssh and rsync; SIZE=10 has larger inputs
+	@PARTS=daily bench/peers.sh $(or $(SYSTEMS),ours kubernetes swarm tools)
+
 .PHONY: bench-docker
 bench: bench-docker
 bench-docker: ## docker run, docker ps and docker compose up through the Docker API, beside dockerd

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Gives the same work to several orchestrators in turn, each on one control node and three workers, and prints a table.
-#   peers.sh [ours] [kubernetes] [nomad] [swarm]
+#   peers.sh [ours] [kubernetes] [nomad] [swarm] [tools]
 # docs/reference/benchmarks.md explains the rows and the settings.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -11,6 +11,7 @@ cd "$(dirname "$0")/.."
 . bench/peers/kubernetes.sh
 . bench/peers/nomad.sh
 . bench/peers/swarm.sh
+. bench/peers/daily.sh
 systems=(ours kubernetes nomad swarm)
 cache=$PWD/.cache/orchestrators
 
@@ -27,7 +28,7 @@ await() { # SECONDS 'COMMAND'
 
 check_machine() { # SYSTEM...
   local name
-  for name; do [[ " ${systems[*]} " = *" $name "* ]] || die "unknown system $name; expected: ${systems[*]}"; done
+  for name; do [[ " ${systems[*]} tools " = *" $name "* ]] || die "unknown system $name; expected: ${systems[*]}"; done
   [ "$(id -u)" = 0 ] || die "root is needed"
   for name in "${controllers[@]}"; do
     [ -e "/sys/fs/cgroup/$name/cgroup.procs" ] || die "the hosts need hybrid cgroups with $name"
@@ -60,7 +61,7 @@ make_work() {
   mkdir "$work/bin"
   touch "$work"/{results,details}
   # A copy shares its pages with no other lab on this machine, which would lower its PSS.
-  cp -L "${ORC_BIN:-out/bin}"/{orc,orcd,orc-runtime} "$work/bin/"
+  cp -rL "${ORC_BIN:-out/bin}"/* "$work/bin/"
   make_image
   make_cgroup "$cgroup"
 }
@@ -119,7 +120,7 @@ main() { # [SYSTEM...]
   scripts/images.sh busybox
   [ "$*" = ours ] || scripts/tools/orchestrators.sh
   [ -n "${ORC_BIN:-}" ] || scripts/publish.sh
-  compiler dotnet build bench/Orchestrator.Bench -c Release -v quiet -nologo
+  [ "$PARTS" = daily ] || compiler dotnet build bench/Orchestrator.Bench -c Release -v quiet -nologo
   make_work
   for name; do run_lab "$name" || status=1; done
   print_table "$@"

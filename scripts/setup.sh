@@ -17,7 +17,7 @@ declare -A packages=(
   [recipes]="haproxy socat"
   [swarm]="docker.io"
   [orchestrators]="busybox-static curl docker-registry iproute2 iptables jq libnftables1 mmdebstrap openssl procps runc
-    tini util-linux"
+    tini util-linux openssh-server openssh-client rsync"
   [site]="mkdocs-material python3-pygments"
   [release]="rpm createrepo-c apt-utils gnupg openssl make"
   [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"

@@ -48,8 +48,9 @@ END
   cat >"$dir/kubelet-$1.yaml" <<END
 ---
 {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, protectKernelDefaults: true, oomScoreAdj: 0,
+ authentication: {x509: {clientCAFile: $dir/ca.crt}},
  clusterDNS: [10.96.0.10], clusterDomain: cluster.local, volumePluginDir: /var/lib/flex, failSwapOn: false,
- imageGCHighThresholdPercent: 100, evictionHard: {memory.available: 100Mi}}
+ containerLogMaxSize: 500Mi, imageGCHighThresholdPercent: 100, evictionHard: {memory.available: 100Mi}}
 END
   on "$1" sysctl -qw net.ipv4.ip_forward=1
   for other in 1 2 3; do [ $other = "$n" ] || on "$1" ip route add "10.244.$other.0/24" via "10.99.0.1$other"; done
@@ -77,6 +78,8 @@ kubernetes_start() {
   certificate proxy /CN=system:kube-proxy
   daemon control kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 10.99.0.1 \
     --tls-cert-file "$dir/api.crt" --tls-private-key-file "$dir/api.key" --client-ca-file "$dir/ca.crt" \
+    --kubelet-client-certificate "$dir/admin.crt" --kubelet-client-key "$dir/admin.key" \
+    --kubelet-preferred-address-types InternalIP \
     --authorization-mode Node,RBAC --enable-admission-plugins NodeRestriction --service-cluster-ip-range 10.96.0.0/16 \
     --service-account-issuer https://10.99.0.1:6443 --service-account-key-file "$dir/accounts.crt" \
     --service-account-signing-key-file "$dir/accounts.key"

@@ -143,6 +143,7 @@ measure() {
   make_lab
   start=$EPOCHREALTIME
   "${system}_start"
+  if wanted daily; then measure_daily; return; fi
   note "from nothing to three ready workers (s)" "$(since "$start")"
   measure_idle empty
   for host in "${workers[@]}"; do ! has pull || its pull "$host"; done
