@@ -35,7 +35,7 @@ median() { sort -n | sed -n "$(((ROUNDS + 1) / 2))p"; }
 
 measure_daily() {
   make_cgroup "$cgroup/$system/laptop"
-  cd "$HOME"
+  cd "$HOME" || exit
   make_daily_files
   its daily_prepare || die "$system: $(tail -n 3 "$dir/cli.log")"
   sleep 11 # Each system watches new replicas for some seconds.

@@ -16,9 +16,11 @@ internal sealed record OwnAnswer(int Status, byte[] Body, params HeaderEdit[] He
         new(status, Encoding.UTF8.GetBytes(text), [s_text, .. headers]);
 
     /// <summary>Makes an error response. <paramref name="retryAfter"/> is in seconds; 0 leaves it out.</summary>
-    public static OwnAnswer Because(int status, string sentence, long retryAfter = 0) => Text(
-        status, $"{status}: {sentence}\n", retryAfter > 0 ? [HeaderEdit.Set("Retry-After", $"{retryAfter}")] : [])
-        with { IsOutage = status is >= 502 and <= 504 };
+    public static OwnAnswer Because(int status, string sentence, long retryAfter = 0)
+    {
+        HeaderEdit[] headers = retryAfter > 0 ? [HeaderEdit.Set("Retry-After", $"{retryAfter}")] : [];
+        return Text(status, $"{status}: {sentence}\n", headers) with { IsOutage = status is >= 502 and <= 504 };
+    }
 
     public static OwnAnswer Redirect(string location, int status = 308) =>
         new(status, [], HeaderEdit.Set("Location", Encoding.Latin1.GetBytes(location)));

@@ -24,8 +24,8 @@ internal sealed class CertificateExpiries(ClusterState state, Func<Secret, byte[
         from secret in state.Secrets.Values
         where secret is { Newest: true, Kind: SecretKind.Secret } && secret.Name == state.Cluster?.Web?.Certificate
         from life in ReadLives(Read(secret.Version)).Take(1)
-        select Create("the dashboard's certificate", life, $"run `orc secret create {secret.Name} FILE --replace`", "")
-            with { Place = RemedyKind.CheckSecret };
+        let remedy = $"run `orc secret create {secret.Name} FILE --replace`"
+        select Create("the dashboard's certificate", life, remedy, "") with { Place = RemedyKind.CheckSecret };
 
     private IEnumerable<Expiry> OfBackends() =>
         from service in state.Services.Values

@@ -157,8 +157,8 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
         limits.CpuShares = limits.CpuShares is > 0 and < CpuShares ? limits.CpuShares : CpuShares;
         limits.BlkioWeight = 0;
         // Whoever watches the log server must not take the lines of a preview for those of its stack.
-        if (container.Log is { } log)
-            container.Log = new LogOptions { MaxSizeBytes = log.MaxSizeBytes, MaxFiles = log.MaxFiles };
+        container.Log?.Driver = "";
+        container.Log?.DriverOptions.Clear();
     }
 
     // Nobody watches a preview to promote its canaries, and it must show exactly the version that was applied.

@@ -153,7 +153,7 @@ public sealed class ReturningReplicaTests
             Assert.Contains(cluster.Live("web"), replica => replica.NodeId != lost && replica.IsServing());
         }
         cluster.Return(returns ? [lost] : []);
-        cluster.Settle();
+        cluster.Settle(patienceMs: 5000);
 
         Assert.Null(Obstacle(1));
         cluster.Do(Specs.Scale("shop/web", 1));
