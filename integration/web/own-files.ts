@@ -1,6 +1,7 @@
 // Pastes a file with variables and further files, and edits it by the forms, as a deployer without permits.
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
+import { finish } from "./dialogs";
 import { orc, withBrowser } from "./lab";
 import { awaitText, collectFaults, confirm, follow, inspect, press } from "./pages";
 
@@ -105,9 +106,7 @@ async function compareAndReturn(page: Page): Promise<void> {
   const dialog = page.getByRole("dialog", { name: `Return ${stack} to apply 1?` });
   await awaitText(dialog, `orc stack rollback ${stack} --to 1`);
   await dialog.locator("[type=submit]").click();
-  await awaitText(page, "would start an earlier image on data");
-  await press(page, "Accept and go on");
-  await dialog.waitFor({ state: "detached" });
+  await finish(page, "starts an earlier image on data");
   await follow(page, "Edit");
   assert.equal(await field(page, "compose.yaml").inputValue(), file);
   await press(page, "Edit the export instead");
