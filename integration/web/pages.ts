@@ -36,6 +36,8 @@ export async function confirm(page: Page, command: string): Promise<void> {
   const dialog = page.getByRole("dialog");
   await awaitText(dialog, command);
   await dialog.locator("[type=submit]").click();
+  await dialog.locator("form").waitFor({ state: "detached" });
+  await closeNote(page);
   await dialog.waitFor({ state: "detached" });
 }
 
